@@ -1,7 +1,10 @@
 package io.dotkv.cluster;
 
+import com.google.common.collect.Lists;
 import io.dotkv.kernel.NodeId;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,12 +19,13 @@ import java.util.OptionalInt;
  */
 public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement, List<Member> members) {
     public ClusterView {
-        members = List.copyOf(members);
+        members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
     }
 
     /** The member of that name, if it is known. */
     public Optional<Member> member(NodeId node) {
-        return members.stream().filter(member -> member.node().equals(node)).findFirst();
+        int index = Collections.binarySearch(Lists.transform(members, Member::node), node);
+        return index < 0 ? Optional.empty() : Optional.of(members.get(index));
     }
 
     /** The node numbers of the members that are alive. */

@@ -30,7 +30,8 @@
  *   <li><b>Moving partitions.</b> The {@link io.dotkv.cluster.layout.Placement} of a partition changes by a
  *       {@link io.dotkv.cluster.register.state.LayoutChange}. A {@link io.dotkv.cluster.register.state.LayoutPlan}
  *       determines the moves from the {@link io.dotkv.cluster.register.state.MemberRole} of each member. Operators
- *       change {@link io.dotkv.cluster.register.state.MoveSettings}.
+ *       change {@link io.dotkv.cluster.register.state.MoveSettings} through the
+ *       {@link io.dotkv.cluster.admin.ClusterAdmin}, and see each {@link io.dotkv.cluster.admin.AwaitedMember}.
  *   <li><b>gRPC.</b> {@link io.dotkv.cluster.grpc.ClusterGrpcService},
  *       {@link io.dotkv.cluster.grpc.GrpcClusterTransport}, {@link io.dotkv.cluster.grpc.ProtoMemberFormat} and
  *       {@link io.dotkv.cluster.grpc.RemoteCluster}.

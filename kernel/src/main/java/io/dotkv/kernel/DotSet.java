@@ -29,6 +29,9 @@ public final class DotSet {
 
     private static final int MAX_LISTED = 1000;
 
+    /** So many dots are cheaper to add one by one than as a set. */
+    static final int FEW = 8;
+
     final Floors floors;
     final Actor[] actors;
     /** For each actor its runs: first and last counter of the first run, of the second, and so on. */
@@ -48,6 +51,9 @@ public final class DotSet {
 
     /** The set of these dots. */
     public static DotSet of(Collection<Dot> dots) {
+        if (dots.size() > FEW) {
+            return DotSetBuilder.ofAscending(dots.stream().sorted().toList());
+        }
         DotSet set = EMPTY;
         for (Dot dot : dots) {
             set = set.with(dot);

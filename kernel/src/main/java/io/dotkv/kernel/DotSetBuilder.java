@@ -1,5 +1,6 @@
 package io.dotkv.kernel;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -114,5 +115,30 @@ final class DotSetBuilder {
         return length == actors.length
                 ? new DotSet(floors, actors, runs)
                 : new DotSet(floors, Arrays.copyOf(actors, length), Arrays.copyOf(runs, length));
+    }
+
+    /** The set of one or more ascending dots, which can repeat, in as many steps as there are dots. */
+    static DotSet ofAscending(List<Dot> dots) {
+        List<Actor> actors = new ArrayList<>();
+        List<long[]> runs = new ArrayList<>();
+        long[] ofActor = new long[2 * dots.size()];
+        int length = 0;
+        for (Dot dot : dots) {
+            if (actors.isEmpty() || !actors.getLast().equals(dot.actor())) {
+                if (length > 0) {
+                    runs.add(Arrays.copyOf(ofActor, length));
+                }
+                actors.add(dot.actor());
+                length = 0;
+            }
+            if (length > 0 && ofActor[length - 1] >= dot.counter() - 1) {
+                ofActor[length - 1] = dot.counter();
+            } else {
+                ofActor[length++] = dot.counter();
+                ofActor[length++] = dot.counter();
+            }
+        }
+        runs.add(Arrays.copyOf(ofActor, length));
+        return checked(List.of(), actors, runs);
     }
 }

@@ -1,7 +1,6 @@
 package io.dotkv.kernel;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,9 +22,6 @@ import java.util.Optional;
 public record Row(List<Leaf> leaves, DotSet context) {
     /** Nothing is known and nothing is there. */
     public static final Row EMPTY = new Row(List.of(), DotSet.EMPTY);
-
-    /** So many dots are cheaper to add one by one than as a set. */
-    private static final int FEW = 8;
 
     public Row {
         leaves = List.copyOf(leaves);
@@ -69,29 +65,7 @@ public record Row(List<Leaf> leaves, DotSet context) {
                     ? DotSet.EMPTY
                     : DotSet.of(ascending.getFirst().dot());
         }
-        List<Actor> actors = new ArrayList<>();
-        List<long[]> runs = new ArrayList<>();
-        long[] ofActor = new long[2 * ascending.size()];
-        int length = 0;
-        for (Leaf leaf : ascending) {
-            Actor actor = leaf.dot().actor();
-            long counter = leaf.dot().counter();
-            if (actors.isEmpty() || !actors.getLast().equals(actor)) {
-                if (length > 0) {
-                    runs.add(Arrays.copyOf(ofActor, length));
-                }
-                actors.add(actor);
-                length = 0;
-            }
-            if (length > 0 && ofActor[length - 1] == counter - 1) {
-                ofActor[length - 1] = counter;
-            } else {
-                ofActor[length++] = counter;
-                ofActor[length++] = counter;
-            }
-        }
-        runs.add(Arrays.copyOf(ofActor, length));
-        return DotSet.ofRuns(List.of(), actors, runs);
+        return DotSetBuilder.ofAscending(ascending.stream().map(Leaf::dot).toList());
     }
 
     /** The leaves, newest first. */
@@ -106,7 +80,7 @@ public record Row(List<Leaf> leaves, DotSet context) {
      */
     public Row fill(DotSet clock) {
         DotSet filled = context.union(clock.base());
-        if (leaves.size() > FEW) {
+        if (leaves.size() > DotSet.FEW) {
             return new Row(leaves, filled.union(dots()));
         }
         for (Leaf leaf : leaves) {

@@ -27,6 +27,7 @@ import io.dotkv.launcher.cli.move.ClusterMovesCommand;
 import io.dotkv.launcher.cli.move.ClusterPlanCommand;
 import io.dotkv.launcher.cli.move.ClusterRebalanceCommand;
 import io.dotkv.launcher.cli.move.ClusterReplicasCommand;
+import io.dotkv.launcher.cli.move.ClusterSetCommand;
 import io.dotkv.launcher.cli.transfer.DumpCommand;
 import io.dotkv.launcher.cli.transfer.LoadCommand;
 import io.dotkv.launcher.demo.DemoCommand;
@@ -130,6 +131,7 @@ public final class Dotkv implements Runnable {
                 .addSubcommand(new ClusterMovesCommand(console))
                 .addSubcommand(new ClusterRebalanceCommand(console))
                 .addSubcommand(new ClusterReplicasCommand(console))
+                .addSubcommand(new ClusterSetCommand(console))
                 .addSubcommand(new ClusterRemoveCommand(console))
                 .addSubcommand(new ClusterLeaveCommand(console))
                 .addSubcommand(new ClusterRecoverCommand(console));

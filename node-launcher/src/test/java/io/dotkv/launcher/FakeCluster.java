@@ -111,7 +111,10 @@ final class FakeCluster implements AutoCloseable {
             // Each partition has 2,000 bytes, and 500 at a fourth node.
             @Override
             public void getUsage(GetUsageRequest request, StreamObserver<GetUsageResponse> answers) {
-                GetUsageResponse.Builder usage = GetUsageResponse.newBuilder().setFreeBytes(freeBytes);
+                GetUsageResponse.Builder usage = GetUsageResponse.newBuilder()
+                        .setFreeBytes(freeBytes)
+                        .setSpareBytes(freeBytes * 5 / 6)
+                        .setKeysPerPartition(300_000);
                 for (int partition = 0; partition < FakeMembership.PARTITIONS; partition++) {
                     usage.addPartitionsBuilder().setPartition(partition).setBytes(name.equals("n4") ? 500 : 2_000);
                 }

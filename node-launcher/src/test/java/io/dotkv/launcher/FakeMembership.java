@@ -233,7 +233,9 @@ final class FakeMembership {
             }
 
             private <M> void answer(Message request, M answer, StreamObserver<M> answers) {
-                changes.add(request);
+                if (!request.equals(PlanLayoutRequest.getDefaultInstance())) {
+                    changes.add(request);
+                }
                 answers.onNext(answer);
                 answers.onCompleted();
             }

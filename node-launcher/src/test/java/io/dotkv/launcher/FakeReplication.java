@@ -10,6 +10,8 @@ import io.dotkv.proto.replication.v1.ConvergeResponse;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResponse;
 import io.dotkv.proto.replication.v1.Failure;
+import io.dotkv.proto.replication.v1.GetPullsRequest;
+import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.Outcome;
@@ -207,5 +209,17 @@ final class FakeReplication extends ReplicationServiceImplBase {
 
         @Override
         public void onCompleted() {}
+    }
+
+    @Override
+    public void getPulls(GetPullsRequest request, StreamObserver<GetPullsResponse> answers) {
+        GetPullsResponse.Builder pulls = GetPullsResponse.newBuilder();
+        pulls.addPeersBuilder()
+                .setNode("n9")
+                .setFailures(2)
+                .setProblem("it sends nothing")
+                .setProblemMillis(40_000);
+        answers.onNext(pulls.build());
+        answers.onCompleted();
     }
 }

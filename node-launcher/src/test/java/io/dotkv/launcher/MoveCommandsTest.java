@@ -55,8 +55,9 @@ class MoveCommandsTest extends CommandTest {
                             FROM  TO  PARTITIONS  PHASE
                             n3    n4  2           joining
 
-                            n4  [                    ]  0 %  0 B of 4.0 kB in 2 partitions, 0 B/s
+                            n4  [                    ]   0 %  0 B of 4.0 kB, 2 partitions joining, 0 B/s
                             n4 copies the data of 2 partitions, for 12 s so far.
+                            n1 has not been able to pull from n9 for 40 s: it sends nothing.
                             """);
         }
         assertThat(run("cluster status -o json").out())
@@ -106,6 +107,15 @@ class MoveCommandsTest extends CommandTest {
         expect(2, "cluster plan --leave n3 --replicas 2");
         expect(2, "cluster plan --replicas 10");
         expect(2, "cluster replicas 0");
+        List.of(
+                        "plan --zone a",
+                        "plan --set n1",
+                        "plan --replace n1",
+                        "set n1",
+                        "set n1 --capacity -1",
+                        "remove",
+                        "remove n1 --zone a")
+                .forEach(wrong -> expect(2, "cluster " + wrong));
     }
 
     @Test
@@ -117,10 +127,16 @@ class MoveCommandsTest extends CommandTest {
                                 .addAllPrevious(List.of("n1", "n2"))
                                 .addAllNext(List.of("n1", "n3")))
                 .build();
-        assertThat(expect(0, "cluster plan").out()).contains("n3 would copy about 2.0 kB, and has 9.0 GB free.");
+        assertThat(expect(0, "cluster plan").out())
+                .contains("n3 would copy about 300,000 keys in 2.0 kB, and has 9.0 GB free.", "This takes about 13 s");
         cluster.freeBytes = 2_100;
         assertThat(expect(6, "cluster plan").out())
-                .contains("n3 would copy about 2.0 kB. Its disk has too little space: 2.1 kB free.");
+                .contains("n3 would copy about 300,000 keys in 2.0 kB. Its disk has too little space: 2.1 kB free.");
+        assertThat(expect(6, "cluster plan -o json").out()).contains("\"fits\":false}],\"estimatedSeconds\":13");
+        assertThat(run("cluster status").out()).contains("1 partition has yet to move.", "too little space");
+        assertThat(expect(6, "cluster rebalance").err()).contains("too little space", "--force");
+        assertThat(cluster.membership.changes).isEmpty();
+        expect(0, "cluster rebalance --force");
     }
 
     @Test

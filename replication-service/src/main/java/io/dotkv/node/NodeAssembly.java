@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -52,11 +53,16 @@ public final class NodeAssembly implements AutoCloseable {
      * What all layers use of the process around them.
      *
      * @param scheduler runs the timers of all layers but the storage
+     * @param planner computes layouts, which can take a second
      * @param random gives each layer randomness of its own
      * @param fatal is told why the process cannot go on
      */
     public record ProcessPorts(
-            Clock clock, Scheduler scheduler, Supplier<RandomSource> random, Consumer<Throwable> fatal) {}
+            Clock clock,
+            Scheduler scheduler,
+            Executor planner,
+            Supplier<RandomSource> random,
+            Consumer<Throwable> fatal) {}
 
     /** The cluster layer has stopped: its state cannot be saved, or the node is a member no more. */
     public static final class ClusterStoppedException extends IllegalStateException {
@@ -134,6 +140,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new ReplicationPorts(
                         process.clock,
                         process.scheduler,
+                        process.planner,
                         process.random.get(),
                         settings,
                         why -> process.fatal.accept(new IllegalStateException(why))));

@@ -1,6 +1,7 @@
 package io.dotkv.replication;
 
 import io.dotkv.kernel.Key;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -13,6 +14,9 @@ import java.util.concurrent.CompletionStage;
 public interface ReplicationAdmin {
     /** Lets the own replicas pull at once from all of their peers. The stage is complete before they have. */
     CompletionStage<Void> pullNow();
+
+    /** What the own replicas have pulled from each peer, and why nothing comes from some. */
+    List<ReplicationStatus.PeerStatus> pulls();
 
     /**
      * Tells how far all replicas are from a goal, and lets them pull at once unless it is reached.

@@ -56,7 +56,15 @@ public record ReplicationStatus(
      * @param eventsLastPulled how many missing events the last pull brought: 0 when this node had all that the peer had
      * @param eventsPulled how many all pulls brought
      * @param trouble why the last pull failed, in words; empty when it did not
+     * @param troubleSinceNanos monotonic time at which the trouble began
+     * @param failures how many pulls failed
      */
     public record PeerStatus(
-            NodeId node, OptionalLong lastPulledNanos, long eventsLastPulled, long eventsPulled, String trouble) {}
+            NodeId node,
+            OptionalLong lastPulledNanos,
+            long eventsLastPulled,
+            long eventsPulled,
+            String trouble,
+            long troubleSinceNanos,
+            long failures) {}
 }

@@ -62,6 +62,7 @@ final class CoordinationBenchmark {
                         new ReplicationPorts(
                                 new SystemClock(),
                                 scheduler,
+                                Runnable::run,
                                 new SeededRandom(1),
                                 ReplicationSettings.DEFAULTS,
                                 why -> {}))) {

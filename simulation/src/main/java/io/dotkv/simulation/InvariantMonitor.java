@@ -12,6 +12,7 @@ import io.dotkv.simulation.invariant.data.DotsAreIssuedOnce;
 import io.dotkv.simulation.invariant.data.MonotonicReadsGoForward;
 import io.dotkv.simulation.invariant.data.NotAppliedNeverAppears;
 import io.dotkv.simulation.invariant.data.QuorumReadsSeeAcknowledgedWrites;
+import io.dotkv.simulation.invariant.data.QuorumsIntersect;
 import io.dotkv.simulation.invariant.data.ReplicasAreEqual;
 import io.dotkv.simulation.invariant.data.RowsFollowFromEvents;
 import io.dotkv.simulation.invariant.data.SessionsGoForward;
@@ -51,6 +52,7 @@ final class InvariantMonitor {
                 new WritesCountOnce(history),
                 new NotAppliedNeverAppears(history),
                 new QuorumReadsSeeAcknowledgedWrites(history, replicas),
+                new QuorumsIntersect(history, replicas),
                 new SessionsGoForward(history),
                 new MonotonicReadsGoForward(history, replicas, shape.losses()),
                 new RequestsEnd(),

@@ -26,6 +26,9 @@ final class Nemesis {
 
     void begin() {
         world.shape().faults().forEach(this::later);
+        if (!world.shape().layout().kinds().isEmpty()) {
+            new LayoutOperator(world).begin();
+        }
         MemberChanges changes = world.shape().members();
         if (!changes.isNone()) {
             // The first one comes at once, while most others are there: partitions are balanced when all are.

@@ -100,7 +100,7 @@ public final class Run {
 
     /** Clients go on until the partitions are where the members ask for them. */
     private void workThroughMoves() {
-        for (int second = 0; second < MOST_MOVING_SECONDS && world.operator().isPresent(); second++) {
+        for (int second = 0; second < MOST_MOVING_SECONDS; second++) {
             if (world.arePartitionsPlaced()) {
                 return;
             }

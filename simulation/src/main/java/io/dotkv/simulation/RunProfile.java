@@ -29,6 +29,7 @@ import java.util.Map;
  * @param maxDriftPpm by how many millionths a clock runs too fast or slow at most
  * @param members who comes later, and who goes
  * @param typedRequests how many of 100 requests are about data types
+ * @param layout the zones, and what an operator changes of the layout
  */
 public record RunProfile(
         int nodes,
@@ -46,7 +47,8 @@ public record RunProfile(
         StorageSettings storage,
         ReplicationSettings replication,
         MemberChanges members,
-        int typedRequests) {
+        int typedRequests,
+        LayoutChanges layout) {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
 
@@ -69,8 +71,34 @@ public record RunProfile(
                 storage(random, options),
                 replication(random),
                 MemberChanges.draw(random, nodes, options),
-                random.nextInt(3) == 0 ? 0 : 20 + random.nextInt(60));
-        return nodes == 1 || (options.nodes().isEmpty() && random.nextInt(16) == 0) ? drawn.alone() : drawn;
+                random.nextInt(3) == 0 ? 0 : 20 + random.nextInt(60),
+                LayoutChanges.NONE);
+        if (nodes == 1 || (options.nodes().isEmpty() && random.nextInt(16) == 0)) {
+            return drawn.alone();
+        }
+        boolean isLarge = options.nodes().isEmpty() && random.nextInt(10) == 0;
+        return drawn.with(isLarge ? nodes + 3 : nodes, LayoutChanges.draw(random, drawn.replicas));
+    }
+
+    private RunProfile with(int founders, LayoutChanges changes) {
+        return new RunProfile(
+                founders,
+                partitions,
+                replicas,
+                keys,
+                clients,
+                thinkNanos,
+                faultNanos,
+                calmStart,
+                weather,
+                faults,
+                maxDriftPpm,
+                disk,
+                storage,
+                replication,
+                members,
+                typedRequests,
+                changes);
     }
 
     /** The same for a cluster of one, of which nobody else has what it loses. */
@@ -97,7 +125,8 @@ public record RunProfile(
                 storage,
                 replication,
                 new MemberChanges(0, false, Map.of()),
-                typedRequests);
+                typedRequests,
+                LayoutChanges.NONE);
     }
 
     /** How many replicas may lose what they have, or go with it, before the others have it. */
@@ -152,7 +181,8 @@ public record RunProfile(
         return new StorageSettings(
                 new StorageSettings.Threads(shards, 4),
                 new ShardSettings(!periodic, 256, 1 << 20, Duration.ofMinutes(1)),
-                new ReplicaSettings(limits, logRetention),
+                // Short logs make full answers, and with one row in a message these are interrupted.
+                new ReplicaSettings(limits, logRetention, logRetention < 40 ? 1 : 64 << 10),
                 Duration.ofSeconds(1),
                 1 << 20);
     }
@@ -186,6 +216,6 @@ public record RunProfile(
                 + storage.replicas().logRetention() + ", " + weather
                 + ", clocks " + maxDriftPpm + " ppm off at most, faults for " + faultNanos / SECOND + " s "
                 + (calmStart ? "once formed" : "from the start") + ": " + faults
-                + (members.isNone() ? "" : ", and " + members);
+                + (members.isNone() ? "" : ", and " + members) + ", " + layout;
     }
 }

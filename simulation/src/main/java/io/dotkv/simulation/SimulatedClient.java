@@ -150,6 +150,10 @@ final class SimulatedClient {
 
     /** How many replicas must answer. */
     int required(Consistency level) {
+        if (world.shape().layout().kinds().contains(LayoutChanges.Kind.REPLICAS)) {
+            // Only majorities overlap across numbers of replicas. They count like two of the first three.
+            return level == Consistency.QUORUM || level == Consistency.ALL ? 2 : 1;
+        }
         return level.required(Math.min(world.shape().replicas(), world.shape().nodes()));
     }
 

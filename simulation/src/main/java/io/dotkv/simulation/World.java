@@ -10,6 +10,7 @@ import io.dotkv.cluster.register.state.LayoutPlan;
 import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.simulation.history.ClientRead;
@@ -31,13 +32,17 @@ import io.dotkv.simulation.machine.SimulationContext;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.StampedWrite;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** All objects of one run: time, network, nodes, history, and invariants. One thread. */
 public final class World implements SimulationContext {
     private static final int LATE_CAPACITY = 3;
+    private static final int MOST_SEEDS = 12;
 
     private final SimulatedTime time;
     private final RandomSource random;
@@ -47,6 +52,7 @@ public final class World implements SimulationContext {
     private final SimulatedNetwork network;
     private final History history;
     private final List<SimulatedNode> nodes = new ArrayList<>();
+    private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
     private final List<String> seeds = new ArrayList<>();
     private final InvariantMonitor invariants;
     private final RetryCounter retries = new RetryCounter();
@@ -77,6 +83,7 @@ public final class World implements SimulationContext {
         SimulatedClock clock = new SimulatedClock(time, random.nextInt(1_000_000) * MILLI, driftPpm);
         SimulatedNode node = new SimulatedNode(new NodeId(name), this, disk, clock, random.fork());
         nodes.add(node);
+        byId.put(node.id(), node);
         seeds.add(node.host().address());
     }
 
@@ -102,8 +109,8 @@ public final class World implements SimulationContext {
     /** Late nodes can hold more than the others, so that some partitions move to them even when there are few. */
     @Override
     public MemberRole roleOf(NodeId node) {
-        boolean isLate = lateNodes().stream().anyMatch(late -> late.id().equals(node));
-        return isLate ? new MemberRole("", LATE_CAPACITY, false) : MemberRole.USUAL;
+        int index = nodes.indexOf(node(node));
+        return new MemberRole(shape.layout().zoneOf(index), index < shape.nodes() ? 1 : LATE_CAPACITY, false);
     }
 
     @Override
@@ -155,14 +162,14 @@ public final class World implements SimulationContext {
 
     @Override
     public SimulatedNode node(NodeId id) {
-        return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+        return Objects.requireNonNull(byId.get(id));
     }
 
     /** The addresses through which nodes find each other. */
     @Override
     public List<String> seeds() {
         // A node that is to form a cluster alone waits for nobody else.
-        return shape.nodes() == 1 ? seeds.subList(0, 1) : seeds;
+        return seeds.subList(0, shape.nodes() == 1 ? 1 : Math.min(seeds.size(), MOST_SEEDS));
     }
 
     /** Whether faults still come. */
@@ -255,6 +262,11 @@ public final class World implements SimulationContext {
         }
     }
 
+    /** The newest state that any node has shown. */
+    Optional<ClusterState> agreed() {
+        return Optional.ofNullable(newest);
+    }
+
     /** Whether no partition moves or has to move, as far as any node has shown what is agreed. */
     boolean arePartitionsPlaced() {
         return newest != null
@@ -280,6 +292,11 @@ public final class World implements SimulationContext {
                         .map(member -> known.layout().which(placement -> placement.isHeldBy(member.number())))
                         .map(List::size)
                         .orElse(0);
+    }
+
+    @Override
+    public void mayVote(PartitionId partition) {
+        invariants.tell((invariant, verdict) -> invariant.mayVote(partition, verdict));
     }
 
     @Override

@@ -70,6 +70,7 @@ class LonePutsTest {
                 drawn.storage(),
                 drawn.replication(),
                 new MemberChanges(0, false, Map.of()),
-                0);
+                0,
+                LayoutChanges.NONE);
     }
 }

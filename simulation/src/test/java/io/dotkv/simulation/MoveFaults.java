@@ -14,17 +14,21 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.MutationListener;
 import io.dotkv.storage.Outcome;
+import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.Partitioning;
+import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.Storage;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.assignment.HeldPartition;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -34,11 +38,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * What can be planted while partitions move. {@code MovingPartitionLawTest} shows that each rule of a move is needed.
  */
-final class MoveFaults {
+public final class MoveFaults {
     private MoveFaults() {}
 
     /** Hooks into the calls of nodes to storages that know the layouts which nodes have shown. */
@@ -59,27 +64,30 @@ final class MoveFaults {
             };
         }
 
-        /** Whether the partition of a key moves away from a node, under the layout of a request. */
-        boolean isLeaving(NodeId node, long version, Key key) {
+        /**
+         * Whether a node is only in the current replicas of a key, or only in the next, under the layout of a request.
+         */
+        boolean isOnlyIn(boolean current, NodeId node, long version, Key key) {
             Layout layout = layouts.get(version);
             if (layout == null) {
                 return false;
             }
             Placement placement = layout.placementOf(new Partitioning(layout.partitions()).partitionOf(key));
-            return layout.named(placement.current()).contains(node)
-                    && !layout.named(placement.next()).contains(node);
+            return layout.named(placement.current()).contains(node) == current
+                    && layout.named(placement.next()).contains(node) != current;
         }
     }
 
-    /** Replicas that a partition moves away from count as if they had each write, and are not sent it. */
-    static FaultHooks writesSkipLeavingReplicas() {
+    /** Replicas that a partition leaves, or else new ones, count as if they had each write, and are not sent it. */
+    static FaultHooks writesSkip(boolean leaving) {
         return new OfCalls() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage storage) {
                 return new ForwardingStorage(storage) {
                     @Override
                     public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                        return isLeaving(
+                        return isOnlyIn(
+                                        leaving,
                                         node,
                                         request.placement(),
                                         request.delta().key())
@@ -89,6 +97,173 @@ final class MoveFaults {
                 };
             }
         };
+    }
+
+    private static Storage assigned(Storage storage, UnaryOperator<HeldPartition> change) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<AssignmentAck>> assume(Assignment told) {
+                return super.assume(new Assignment(
+                        told.clusterId(),
+                        told.node(),
+                        told.nodeNumber(),
+                        told.boot(),
+                        told.formerLife(),
+                        told.placement(),
+                        told.partitions(),
+                        told.held().stream().map(change).toList(),
+                        told.handedOver(),
+                        told.retirements()));
+            }
+        };
+    }
+
+    /** A new replica votes when it has pulled from so many others. */
+    static UnaryOperator<Storage> joinersNeed(int donors) {
+        return storage -> assigned(
+                storage,
+                held -> held.joining()
+                        ? new HeldPartition(
+                                held.partition(),
+                                held.placement(),
+                                true,
+                                held.peers(),
+                                new HeldPartition.Donors(held.donors().nodes(), donors))
+                        : held);
+    }
+
+    private static FaultHooks inCalls(UnaryOperator<Storage> planted) {
+        return new FaultHooks() {
+            @Override
+            public Storage client(NodeId caller, NodeId node, Storage storage) {
+                return planted.apply(storage);
+            }
+        };
+    }
+
+    /** A donor counts although it may still accept writes under the placement before. */
+    static Storage donorsAreNotFenced(Storage storage) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
+                return super.absorb(
+                        message instanceof PullMessage.End end
+                                ? new PullMessage.End(
+                                        end.partition(),
+                                        end.answer(),
+                                        end.batches(),
+                                        end.full(),
+                                        end.clock(),
+                                        end.voting(),
+                                        end.node(),
+                                        end.asker(),
+                                        Long.MAX_VALUE)
+                                : message);
+            }
+        };
+    }
+
+    private static Storage reportingPlacement(Storage storage, long placement) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
+                return super.clocks(partitions)
+                        .thenApply(outcome ->
+                                outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
+                                        ? Outcome.done(clocks.stream()
+                                                .map(clock -> new PartitionClock(
+                                                        clock.partition(),
+                                                        clock.clock(),
+                                                        clock.replica(),
+                                                        clock.voting(),
+                                                        clock.promises(),
+                                                        clock.unnamed(),
+                                                        placement,
+                                                        clock.resume()))
+                                                .toList())
+                                        : outcome);
+            }
+        };
+    }
+
+    /** A move ends although the previous replicas may still answer reads. */
+    static FaultHooks movesEndWithoutAFence() {
+        return inCalls(storage -> reportingPlacement(storage, Long.MAX_VALUE));
+    }
+
+    /** Replicas serve requests of any placement. */
+    static Storage acceptsStalePlacements(Storage storage) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<Row>> read(Requests.Read request) {
+                return super.read(new Requests.Read(Long.MAX_VALUE, request.key(), request.deadlineNanos()));
+            }
+
+            @Override
+            public void mutate(Requests.Mutate request, MutationListener listener) {
+                super.mutate(
+                        new Requests.Mutate(
+                                Long.MAX_VALUE,
+                                request.key(),
+                                request.mutation(),
+                                request.requestId(),
+                                request.deadlineNanos()),
+                        listener);
+            }
+
+            @Override
+            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+                return super.apply(new Requests.Apply(
+                        Long.MAX_VALUE, request.delta(), request.requestId(), request.deadlineNanos()));
+            }
+        };
+    }
+
+    /** A copy leaves out the first row of each partition, and says that it is complete. */
+    static Storage copiesMissRows(Storage storage) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
+                return super.absorb(
+                        message instanceof PullMessage.Rows rows
+                                        && rows.whole()
+                                                .filter(range -> range.after().isEmpty())
+                                                .isPresent()
+                                ? new PullMessage.Rows(
+                                        rows.partition(),
+                                        rows.answer(),
+                                        rows.deltas().stream().skip(1).toList(),
+                                        rows.whole())
+                                : message);
+            }
+        };
+    }
+
+    /** A previous replica deletes its data without handing over what it alone has. */
+    public static FaultHooks releasesEarly() {
+        return new FaultHooks() {
+            @Override
+            public Storage client(NodeId caller, NodeId node, Storage storage) {
+                return new ForwardingStorage(storage) {
+                    @Override
+                    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
+                        return caller.equals(node)
+                                ? super.absorb(message)
+                                : CompletableFuture.completedFuture(Outcome.done(0));
+                    }
+                };
+            }
+        };
+    }
+
+    /** A fallback confirms hints that it does not keep. */
+    public static FaultHooks hintsAreForgotten() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
+                return CompletableFuture.completedFuture(Outcome.done(0L));
+            }
+        });
     }
 
     /** A storage that gets a partition back issues its events there from the first one. */

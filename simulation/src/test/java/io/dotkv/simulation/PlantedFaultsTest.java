@@ -7,10 +7,12 @@ import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.invariant.RequestsEnd;
 import io.dotkv.simulation.invariant.data.AcknowledgedWritesSurvive;
 import io.dotkv.simulation.invariant.data.DeletesStay;
+import io.dotkv.simulation.invariant.data.DigestsAreEqual;
 import io.dotkv.simulation.invariant.data.DotsAreIssuedOnce;
 import io.dotkv.simulation.invariant.data.MonotonicReadsGoForward;
 import io.dotkv.simulation.invariant.data.NotAppliedNeverAppears;
 import io.dotkv.simulation.invariant.data.QuorumReadsSeeAcknowledgedWrites;
+import io.dotkv.simulation.invariant.data.QuorumsIntersect;
 import io.dotkv.simulation.invariant.data.ReplicasAreEqual;
 import io.dotkv.simulation.invariant.data.RowsFollowFromEvents;
 import io.dotkv.simulation.invariant.data.SessionsGoForward;
@@ -75,8 +77,8 @@ class PlantedFaultsTest {
         return Stream.of(
                 inStorages(
                         "a mutation is durable when it has its dot",
-                        AcknowledgedWritesSurvive.class,
-                        400,
+                        QuorumsIntersect.class,
+                        100,
                         StorageFaults::acknowledgesBeforeTheWrite),
                 new Planted(
                         "the engine loses batches",
@@ -98,7 +100,7 @@ class PlantedFaultsTest {
                 new Planted(
                         "a node drops what it is brought",
                         ReplicasAreEqual.class,
-                        5,
+                        100,
                         () -> StorageFaults.atOneNode(StorageFaults::dropsWhatItIsBrought)),
                 inStorages(
                         "dots are taken without their values",
@@ -118,7 +120,7 @@ class PlantedFaultsTest {
                         CoordinationFaults::coordinatorIsTooSure),
                 new Planted(
                         "one replica passes for a quorum",
-                        QuorumReadsSeeAcknowledgedWrites.class,
+                        QuorumsIntersect.class,
                         160,
                         CoordinationFaults::coordinatorCountsWrong),
                 inStorages(
@@ -160,9 +162,21 @@ class PlantedFaultsTest {
                         AgreementFaults::numberOfAnotherIsUsed),
                 new Planted(
                         "writes are not sent to replicas that a partition leaves",
-                        QuorumReadsSeeAcknowledgedWrites.class,
+                        QuorumsIntersect.class,
                         60,
-                        MoveFaults::writesSkipLeavingReplicas),
+                        () -> MoveFaults.writesSkip(true)),
+                new Planted(
+                        "writes are not sent to new replicas",
+                        QuorumsIntersect.class,
+                        600,
+                        () -> MoveFaults.writesSkip(false)),
+                inStorages("a new replica votes at once", QuorumsIntersect.class, 600, MoveFaults.joinersNeed(0)),
+                inStorages(
+                        "a new replica votes after one donor", QuorumsIntersect.class, 600, MoveFaults.joinersNeed(1)),
+                inStorages("donors are not fenced", QuorumsIntersect.class, 600, MoveFaults::donorsAreNotFenced),
+                new Planted(
+                        "moves end without a fence", QuorumsIntersect.class, 600, MoveFaults::movesEndWithoutAFence),
+                inStorages("copies miss rows", DigestsAreEqual.class, 200, MoveFaults::copiesMissRows),
                 inStorages(
                         "dots are given out again when a partition comes back",
                         DotsAreIssuedOnce.class,

@@ -1,6 +1,9 @@
 package io.dotkv.simulation;
 
+import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.Member;
+import io.dotkv.cluster.admin.ClusterAdmin;
+import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -46,6 +49,16 @@ public final class ScriptedNode {
     /** The replication layer of the process that runs now. */
     public LocalReplication replication() {
         return machine.replication();
+    }
+
+    /** What operators can ask of it. */
+    public ClusterAdmin admin() {
+        return new ClusterAdmin(machine.endpoint().services().members(), Runnable::run);
+    }
+
+    /** The agreed state as it knows it. */
+    public ClusterState agreed() {
+        return machine.view().flatMap(ClusterView::agreement).orElseThrow().state();
     }
 
     /** Requests through this node at a level. */

@@ -100,10 +100,10 @@ public final class SimulatedCluster implements AutoCloseable {
             return new Setup(nodes, lateNodes, storage, replication, hooks, true);
         }
 
-        private RunProfile profile() {
+        RunProfile profile(int partitions) {
             return new RunProfile(
                     nodes,
-                    PARTITIONS,
+                    partitions,
                     3,
                     0,
                     0,
@@ -117,14 +117,15 @@ public final class SimulatedCluster implements AutoCloseable {
                     storage,
                     replication,
                     new MemberChanges(lateNodes, false, Map.of()),
-                    0);
+                    0,
+                    LayoutChanges.NONE);
         }
     }
 
     private SimulatedCluster(Setup setup) {
         RandomSource random = new SeededRandom(7);
         RunOptions options = new RunOptions(OptionalInt.empty(), false, setup.hooks, Optional.ofNullable(TRACE));
-        world = new World(7, random, setup.profile(), options);
+        world = new World(7, random, setup.profile(PARTITIONS), options);
         driver = new WorldDriver(world, new AtomicLong());
         nodes = world.nodes().stream().map(node -> new ScriptedNode(this, node)).toList();
         world.founders().forEach(SimulatedNode::start);

@@ -1,22 +1,26 @@
 package io.dotkv.storage;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The clock of one replica, which a peer compares with its own.
  *
  * @param partition the partition
- * @param clock every event the replica has applied, all of it durable
+ * @param clock every event the replica has applied, all of it durable. A replica without a vote omits the scattered
+ *     events that its resume point covers
  * @param replica names the replica in its present life: the random id of one disk copy of one partition, a slash, and
  *     the random id of the start of its process
  * @param voting whether the replica takes part in quorums
  * @param promises what it has promised about retired actors, durably
  * @param unnamed those of its events whose names it does not know and wants to be told, so that they are sent once more
  * @param placement the placement number that it knows durably: it refuses requests made under an older one
+ * @param resume where an interrupted full answer can continue
  */
 public record PartitionClock(
         PartitionId partition,
@@ -25,9 +29,22 @@ public record PartitionClock(
         boolean voting,
         List<Promise> promises,
         DotSet unnamed,
-        long placement) {
+        long placement,
+        Optional<ResumePoint> resume) {
     public PartitionClock {
         promises = List.copyOf(promises);
+    }
+
+    /** The clock of a replica without an interrupted answer. */
+    public PartitionClock(
+            PartitionId partition,
+            DotSet clock,
+            String replica,
+            boolean voting,
+            List<Promise> promises,
+            DotSet unnamed,
+            long placement) {
+        this(partition, clock, replica, voting, promises, unnamed, placement, Optional.empty());
     }
 
     /** The clock of a replica that knows the names of all its events. */
@@ -50,4 +67,12 @@ public record PartitionClock(
             return new Promise(retirement.first(), retirement.attempt());
         }
     }
+
+    /**
+     * How far a replica has applied a full answer.
+     *
+     * @param after the last key that was applied
+     * @param covered the events whose effects it has on all keys up to that one
+     */
+    public record ResumePoint(Bytes after, DotSet covered) {}
 }

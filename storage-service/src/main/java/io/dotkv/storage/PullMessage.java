@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,15 @@ import java.util.Optional;
 public sealed interface PullMessage {
     /** The partition it is about. */
     PartitionId partition();
+
+    /** The length of its keys and values. */
+    default long sizeBytes() {
+        return this instanceof Rows rows
+                ? rows.deltas.stream()
+                        .mapToLong(delta -> delta.key().bytes().length() + Leaf.sizeBytes(delta.leaves()))
+                        .sum()
+                : 0;
+    }
 
     /**
      * Rows that the puller misses something of.

@@ -1,6 +1,5 @@
 package io.dotkv.storage;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -42,10 +41,7 @@ public record StorageDescription(
      *
      * @param kept how many there are, by the number of the node that they are for
      */
-    public record Hints(SortedMap<Integer, Long> kept, long bytes) {
-        /** There are none. */
-        public static final Hints NONE = new Hints(Collections.emptySortedMap(), 0);
-    }
+    public record Hints(SortedMap<Integer, Long> kept, long bytes) {}
 
     /**
      * How busy and how full it is.
@@ -54,7 +50,15 @@ public record StorageDescription(
      * @param queued how many wait for a thread now
      * @param freeBytes what is free on its disk; {@link Long#MAX_VALUE} when it uses none
      */
-    public record Load(long requests, int queued, long freeBytes) {}
+    public record Load(long requests, int queued, long freeBytes, Transfers transfers) {}
+
+    /**
+     * What was copied for replicas without a vote since the start. Bytes are those of keys and values.
+     *
+     * @param partitionsIn how many replicas of this storage got their vote
+     * @param partitionsOut how many times all rows of a partition were sent
+     */
+    public record Transfers(long bytesIn, long partitionsIn, long bytesOut, long partitionsOut) {}
 
     /**
      * What happened with siblings.

@@ -8,7 +8,6 @@ import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.layout.Placement.Phase;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -98,6 +97,6 @@ public record AwaitedMember(NodeId node, Reason reason, int partitions, long sin
     }
 
     private static boolean lacksMajority(int[] replicas, BitSet living) {
-        return Arrays.stream(replicas).filter(living::get).count() <= replicas.length / 2;
+        return !Placement.hasMajority(replicas, living::get);
     }
 }

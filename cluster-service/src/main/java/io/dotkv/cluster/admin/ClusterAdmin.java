@@ -4,6 +4,7 @@ import io.dotkv.cluster.Agreement;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.Cluster.Departed;
 import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.Member;
 import io.dotkv.cluster.NotAgreedException;
 import io.dotkv.cluster.PeerRefusedException;
 import io.dotkv.cluster.PeerRefusedException.Reason;
@@ -11,15 +12,21 @@ import io.dotkv.cluster.ProposalOutcome;
 import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.cluster.register.state.MemberChange;
+import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.cluster.register.state.MoveSettings;
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.cluster.register.state.StateChange.Refusal;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -31,8 +38,11 @@ public final class ClusterAdmin {
     private static final int ABORT_ATTEMPTS = 10;
 
     private final Cluster cluster;
+    private final Executor planner;
 
-    public ClusterAdmin(Cluster cluster) {
+    /** @param planner computes layouts, which can take a second */
+    public ClusterAdmin(Cluster cluster, Executor planner) {
+        this.planner = planner;
         this.cluster = cluster;
     }
 
@@ -46,29 +56,99 @@ public final class ClusterAdmin {
                                 + view.members().size() + ". Start the others, or check their logs."));
     }
 
+    static RegisteredMember member(ClusterView view, NodeId node) {
+        return agreementOf(view)
+                .state()
+                .member(node)
+                .orElseThrow(() -> refused(Refusal.NOT_A_MEMBER, node + " is no member of the cluster"));
+    }
+
+    static List<RegisteredMember> membersOf(ClusterView view, String zone) {
+        List<RegisteredMember> members = agreementOf(view).state().members().stream()
+                .filter(member -> member.role().zone().equals(zone))
+                .toList();
+        if (members.isEmpty()) {
+            throw refused(Refusal.NOT_A_MEMBER, "no member is in zone \"" + zone + "\"");
+        }
+        return members;
+    }
+
+    static MemberChange override(ClusterView view, NodeId node, UnaryOperator<MemberRole> change) {
+        RegisteredMember member = member(view, node);
+        return new MemberChange.OverrideRole(node, member.instance(), member.role(), change.apply(member.role()));
+    }
+
+    /** Computes something of the newest view that can take long. */
+    public <T> CompletionStage<T> plan(Function<ClusterView, T> planning) {
+        return cluster.view().thenApplyAsync(planning, planner);
+    }
+
+    /**
+     * Agrees on another zone or capacity of a member.
+     *
+     * @return the moves that this makes necessary
+     */
+    public CompletionStage<PlannedMoves> setRole(NodeId node, UnaryOperator<MemberRole> change) {
+        return cluster.view()
+                .thenCompose(view -> cluster.agreeOn(agreementOf(view).clusterId(), override(view, node, change))
+                        .thenApplyAsync(done -> PlannedMoves.withRole(view, node, change), planner));
+    }
+
+    /** Removes all members of a zone like {@link Cluster#remove}; none if one is alive, or too much would be lost. */
+    public CompletionStage<List<Departed>> removeZone(String zone, boolean force) {
+        return plan(view -> removable(view, zone, force)).thenCompose(members -> {
+            List<Departed> removed = new ArrayList<>();
+            CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+            for (RegisteredMember member : members) {
+                all = all.thenCompose(before -> cluster.remove(member.node(), force))
+                        .thenApply(removed::add);
+            }
+            return all.thenApply(done -> removed);
+        });
+    }
+
+    private static List<RegisteredMember> removable(ClusterView view, String zone, boolean force) {
+        List<RegisteredMember> members = membersOf(view, zone);
+        for (RegisteredMember member : members) {
+            if (view.member(member.node()).filter(Member::isLive).isPresent()) {
+                throw refused(
+                        Refusal.UNFIT,
+                        member.node() + " of zone \"" + zone + "\" is alive; let it leave, or stop it first");
+            }
+        }
+        Optional<String> objection =
+                force ? Optional.empty() : PlannedMoves.withoutZone(view, zone).objection();
+        if (objection.isPresent()) {
+            throw refused(Refusal.UNFIT, objection.get());
+        }
+        return members;
+    }
+
     /**
      * Starts the moves that fit the layout to the members; they have started when the stage is complete.
      *
      * @param planId the {@linkplain PlannedMoves#id id} of the moves to start; empty for those that fit now
      */
     public CompletionStage<PlannedMoves> rebalance(String planId) {
-        return cluster.view().thenCompose(view -> {
-            PlannedMoves plan = PlannedMoves.of(view);
-            if (!planId.isEmpty() && !planId.equals(plan.id())) {
-                throw refused(Refusal.STALE, "other partitions would move now than in plan " + planId + "; plan again");
-            }
-            Agreement agreement = agreementOf(view);
-            int moving = agreement.state().layout().which(Placement::isMoving).size();
-            if (moving > 0) {
-                throw refused(Refusal.BUSY, moving + " partitions are still moving; try again when they have moved");
-            }
-            return plan.targets().isEmpty()
-                    ? CompletableFuture.completedStage(plan)
-                    : cluster.agreeOn(
-                                    agreement.clusterId(),
-                                    new LayoutChange.Move(agreement.layout().version(), plan.targets()))
-                            .thenApply(done -> plan);
-        });
+        return cluster.view().thenComposeAsync(view -> start(view, planId), planner);
+    }
+
+    private CompletionStage<PlannedMoves> start(ClusterView view, String planId) {
+        PlannedMoves plan = PlannedMoves.of(view);
+        if (!planId.isEmpty() && !planId.equals(plan.id())) {
+            throw refused(Refusal.STALE, "other partitions would move now than in plan " + planId + "; plan again");
+        }
+        Agreement agreement = agreementOf(view);
+        int moving = agreement.state().layout().which(Placement::isMoving).size();
+        if (moving > 0) {
+            throw refused(Refusal.BUSY, moving + " partitions are still moving; try again when they have moved");
+        }
+        return plan.targets().isEmpty()
+                ? CompletableFuture.completedStage(plan)
+                : cluster.agreeOn(
+                                agreement.clusterId(),
+                                new LayoutChange.Move(agreement.layout().version(), plan.targets()))
+                        .thenApply(done -> plan);
     }
 
     /**
@@ -81,7 +161,7 @@ public final class ClusterAdmin {
             Agreement agreement = agreementOf(view);
             int before = agreement.state().layout().replicas();
             return cluster.agreeOn(agreement.clusterId(), new LayoutChange.SetWantedReplicas(before, wanted))
-                    .thenApply(done -> PlannedMoves.withReplicas(view, wanted));
+                    .thenApplyAsync(done -> PlannedMoves.withReplicas(view, wanted), planner);
         });
     }
 
@@ -96,7 +176,7 @@ public final class ClusterAdmin {
     /**
      * Changes how partitions move.
      *
-     * @param isAborting whether partitions whose previous replicas still answer reads stay where they were
+     * @param isAborting whether partitions that move stay where they were
      */
     public CompletionStage<ControlledMoves> controlMoves(UnaryOperator<MoveSettings> change, boolean isAborting) {
         return cluster.view().thenCompose(view -> {
@@ -117,14 +197,19 @@ public final class ClusterAdmin {
     private CompletionStage<Integer> abort(int attempts) {
         return cluster.view().thenCompose(view -> {
             Agreement agreement = agreementOf(view);
-            List<PartitionId> joining = moving(view, placement -> placement.phase() == Placement.Phase.JOINING);
-            if (joining.isEmpty()) {
+            BitSet living = view.living();
+            // Reads do not return to replicas that cannot answer them.
+            List<PartitionId> aborted = moving(
+                    view,
+                    placement -> placement.canAbort()
+                            && (!placement.isReadAtNext() || Placement.hasMajority(placement.current(), living::get)));
+            if (aborted.isEmpty()) {
                 return CompletableFuture.completedStage(0);
             }
             return cluster.agreeOn(
                             agreement.clusterId(),
-                            new LayoutChange.Abort(agreement.layout().version(), joining))
-                    .thenApply(done -> joining.size())
+                            new LayoutChange.Abort(agreement.layout().version(), aborted))
+                    .thenApply(done -> aborted.size())
                     .exceptionallyCompose(failure -> attempts > 1 && isStale(failure)
                             ? abort(attempts - 1)
                             : CompletableFuture.failedStage(failure));
@@ -148,10 +233,7 @@ public final class ClusterAdmin {
     public CompletionStage<Departed> stay() {
         return cluster.view().thenCompose(view -> {
             Agreement agreement = agreementOf(view);
-            RegisteredMember self = agreement
-                    .state()
-                    .member(view.self())
-                    .orElseThrow(() -> refused(Refusal.NOT_A_MEMBER, view.self() + " is no member of the cluster"));
+            RegisteredMember self = member(view, view.self());
             Departed staying = new Departed(
                     self.node(),
                     self.number(),

@@ -6,12 +6,16 @@ import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.NotAgreedException;
 import io.dotkv.cluster.layout.Layout;
 import io.dotkv.cluster.layout.NumberedLayout;
+import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.Departure;
 import io.dotkv.cluster.register.state.AcceptorId;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.register.state.DepartedMember;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.cluster.register.state.LayoutPlan;
+import io.dotkv.cluster.register.state.MemberChange;
+import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.cluster.register.state.StateChange;
 import io.dotkv.cluster.register.state.StateChange.Refusal;
 import io.dotkv.kernel.NodeId;
@@ -23,12 +27,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The moves that fit the layout to the members, as they are or after a change. Pure.
  *
- * @param layout the present layout
+ * @param layout the layout that the moves start from
  * @param targets the partitions that move, each with the numbers of the members that are to hold it
  * @param replicas the number of replicas of a partition after the moves; of the one that has the fewest
  * @param wanted the number of replicas that each partition is to have
@@ -42,7 +48,7 @@ public record PlannedMoves(
         Optional<String> objection) {
     /** The moves for the members as they are. */
     public static PlannedMoves of(ClusterView view) {
-        return after(view, new StateChange.Nothing());
+        return after(view);
     }
 
     /** The moves after each partition is to have another number of replicas. */
@@ -72,6 +78,45 @@ public record PlannedMoves(
         }
     }
 
+    /** The moves after a member gets another zone or capacity. */
+    public static PlannedMoves withRole(ClusterView view, NodeId node, UnaryOperator<MemberRole> change) {
+        return after(view, ClusterAdmin.override(view, node, change));
+    }
+
+    /** The moves after a node joins. */
+    public static PlannedMoves withJoined(ClusterView view, NodeId node, MemberRole role) {
+        return after(view, joining(node, role).toArray(StateChange[]::new));
+    }
+
+    /** The moves after a member is removed, and another node joins with its zone and capacity. */
+    public static PlannedMoves withReplaced(ClusterView view, NodeId node, NodeId by) {
+        RegisteredMember member = ClusterAdmin.member(view, node);
+        return after(
+                view,
+                Stream.concat(joining(by, member.role()), Stream.of(removal(member)))
+                        .toArray(StateChange[]::new));
+    }
+
+    /** The moves after all members of a zone are removed. */
+    public static PlannedMoves withoutZone(ClusterView view, String zone) {
+        return after(
+                view,
+                ClusterAdmin.membersOf(view, zone).stream()
+                        .map(PlannedMoves::removal)
+                        .toArray(StateChange[]::new));
+    }
+
+    private static Stream<StateChange> joining(NodeId node, MemberRole role) {
+        String instance = "planned";
+        return Stream.of(
+                new MemberChange.Join(node, instance, Optional.empty()),
+                new MemberChange.SetRole(node, instance, role));
+    }
+
+    private static StateChange removal(RegisteredMember member) {
+        return new MemberChange.Remove(member.node(), member.instance());
+    }
+
     /** Identifies the moves: equal for equal moves that start from the same layout. Empty when there are none. */
     public String id() {
         return targets.isEmpty()
@@ -83,6 +128,7 @@ public record PlannedMoves(
 
     private static List<AcceptorId> liveAcceptors(ClusterView view, ClusterState state) {
         return state.acceptors().present().stream()
+                .filter(acceptor -> state.member(acceptor.node()).isPresent())
                 .filter(acceptor -> view.member(acceptor.node())
                         .filter(member -> member.isLive() && member.instance().equals(acceptor.instance()))
                         .isPresent())
@@ -98,23 +144,32 @@ public record PlannedMoves(
                 Optional.of(sentence));
     }
 
-    private static PlannedMoves after(ClusterView view, StateChange change) {
+    private static PlannedMoves after(ClusterView view, StateChange... changes) {
         Agreement agreement = ClusterAdmin.agreementOf(view);
-        return switch (change.apply(agreement.state())) {
-            case StateChange.Outcome.Refused refused -> refused(agreement, refused.sentence());
-            case StateChange.Outcome.Changed changed -> {
-                ClusterState state = changed.state();
-                BitSet living = new BitSet();
-                view.living().stream().filter(state::hasNumber).forEach(living::set);
-                SortedMap<PartitionId, List<Integer>> targets = LayoutPlan.of(state, living::get);
-                yield new PlannedMoves(
-                        agreement.layout(),
-                        targets,
-                        fewest(state.layout(), targets),
-                        state.layout().replicas(),
-                        lackOfMajority(state, targets, living));
+        ClusterState state = agreement.state();
+        for (StateChange change : changes) {
+            switch (change.apply(state)) {
+                case StateChange.Outcome.Refused refused -> {
+                    return refused(agreement, refused.sentence());
+                }
+                case StateChange.Outcome.Changed changed -> state = changed.state();
             }
-        };
+        }
+        if (state.departures().size() > agreement.state().departures().size()
+                && 2 * liveAcceptors(view, state).size()
+                        <= state.acceptors().present().size()) {
+            return refused(agreement, "too few acceptors of the cluster register would remain to agree on changes");
+        }
+        BitSet living = new BitSet();
+        view.living().stream().filter(state::hasNumber).forEach(living::set);
+        living.set(agreement.state().nextNumber(), state.nextNumber());
+        SortedMap<PartitionId, List<Integer>> targets = LayoutPlan.of(state, living::get);
+        return new PlannedMoves(
+                Agreement.of(state).layout(),
+                targets,
+                fewest(state.layout(), targets),
+                state.layout().replicas(),
+                lackOfMajority(state, targets, living));
     }
 
     private static int fewest(NumberedLayout layout, SortedMap<PartitionId, List<Integer>> targets) {
@@ -133,12 +188,13 @@ public record PlannedMoves(
         NumberedLayout layout = state.layout();
         long waiting = targets.keySet().stream()
                 .map(partition -> layout.placementOf(partition.number()).current())
-                .filter(replicas -> Arrays.stream(replicas).filter(living::get).count() <= replicas.length / 2)
+                .filter(replicas -> !Placement.hasMajority(replicas, living::get))
                 .count();
+        BitSet staying = state.staying();
         waiting += state
                 .layout()
                 .which(placement -> !placement.isMoving()
-                        && Arrays.stream(placement.next()).anyMatch(holder -> isGoing(state, holder)))
+                        && Arrays.stream(placement.next()).anyMatch(holder -> !staying.get(holder)))
                 .stream()
                 .filter(partition -> !targets.containsKey(partition))
                 .count();
@@ -146,10 +202,5 @@ public record PlannedMoves(
                 ? Optional.empty()
                 : Optional.of(waiting + " partitions have no majority of their replicas alive, and would wait "
                         + "for it; start the nodes that are down first");
-    }
-
-    private static boolean isGoing(ClusterState state, int number) {
-        return state.members().stream()
-                .noneMatch(member -> member.number() == number && !member.role().leaving());
     }
 }

@@ -38,12 +38,17 @@ import io.dotkv.proto.cluster.v1.RebalanceRequest;
 import io.dotkv.proto.cluster.v1.RebalanceResponse;
 import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
 import io.dotkv.proto.cluster.v1.RemoveMemberResponse;
+import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
+import io.dotkv.proto.cluster.v1.RemoveZoneResponse;
 import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import io.dotkv.proto.cluster.v1.SetReplicasResponse;
+import io.dotkv.proto.cluster.v1.UpdateMemberRequest;
+import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
 import io.dotkv.wire.BoundedCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Offers the cluster layer of this process over gRPC. Never blocks, so it may run on an event loop. */
@@ -59,12 +64,13 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
      * @param cluster the layer
      * @param peer its side towards other nodes; of a local layer the same object
      * @param clock tells people how long ago something was
+     * @param planner computes layouts, which can take a second
      */
-    public ClusterGrpcService(Cluster cluster, ClusterPeer peer, Clock clock) {
+    public ClusterGrpcService(Cluster cluster, ClusterPeer peer, Clock clock, Executor planner) {
         this.cluster = cluster;
         this.peer = peer;
         this.clock = clock;
-        this.admin = new ClusterAdmin(cluster);
+        this.admin = new ClusterAdmin(cluster, planner);
         var _ = cluster.watch(view -> times.viewed(view, clock.wallMillis()));
     }
 
@@ -84,7 +90,10 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
 
     @Override
     public void planLayout(PlanLayoutRequest request, StreamObserver<PlanLayoutResponse> out) {
-        calls.unary(out, () -> cluster.view().thenApply(view -> LayoutCodec.plan(request, view)), LayoutCodec::encode);
+        calls.unary(
+                out,
+                () -> admin.plan(view -> LayoutCodec.encode(LayoutCodec.plan(request, view), view)),
+                Function.identity());
     }
 
     @Override
@@ -96,6 +105,28 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     public void setReplicas(SetReplicasRequest request, StreamObserver<SetReplicasResponse> out) {
         calls.unary(
                 out, () -> admin.setReplicas(LayoutCodec.replicas(request.getReplicas())), LayoutCodec::encodeAgreed);
+    }
+
+    @Override
+    public void updateMember(UpdateMemberRequest request, StreamObserver<UpdateMemberResponse> out) {
+        calls.unary(
+                out,
+                () -> admin.setRole(
+                        WireText.node(request.getMember().getNode()), LayoutCodec.decode(request.getMember())),
+                moves -> UpdateMemberResponse.newBuilder()
+                        .setPartitions(moves.targets().size())
+                        .build());
+    }
+
+    @Override
+    public void removeZone(RemoveZoneRequest request, StreamObserver<RemoveZoneResponse> out) {
+        calls.unary(
+                out,
+                () -> admin.removeZone(LayoutCodec.zone(request.getZone()), request.getForce()),
+                removed -> RemoveZoneResponse.newBuilder()
+                        .addAllRemoved(
+                                removed.stream().map(AgreementCodec::encode).toList())
+                        .build());
     }
 
     @Override

@@ -8,11 +8,13 @@ import io.dotkv.cluster.layout.Formation;
 import io.dotkv.cluster.layout.Layout;
 import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.state.DepartedMember;
+import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.cluster.v1.AwaitedReason;
 import io.dotkv.proto.cluster.v1.ControlMovesResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
+import io.dotkv.proto.cluster.v1.MemberSettings;
 import io.dotkv.proto.cluster.v1.MovePhase;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;
 import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
@@ -20,6 +22,7 @@ import io.dotkv.proto.cluster.v1.PlanLayoutResponse;
 import io.dotkv.proto.cluster.v1.RebalanceResponse;
 import io.dotkv.proto.cluster.v1.SetReplicasResponse;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Converts layouts, and moves of partitions, to messages for operators. */
 final class LayoutCodec {
@@ -49,6 +52,7 @@ final class LayoutCodec {
                             case STABLE -> MovePhase.STABLE;
                             case JOINING -> MovePhase.JOINING;
                             case LEAVING -> MovePhase.LEAVING;
+                            case RETURNING -> MovePhase.RETURNING;
                         });
         if (placement.isMoving()) {
             replicas.addAllPrevious(names(layout.named(placement.current())))
@@ -67,8 +71,38 @@ final class LayoutCodec {
             case LEAVE -> PlannedMoves.without(view, WireText.node(request.getLeave()), DepartedMember.How.LEFT);
             case REMOVE -> PlannedMoves.without(view, WireText.node(request.getRemove()), DepartedMember.How.REMOVED);
             case REPLICAS -> PlannedMoves.withReplicas(view, replicas(request.getReplicas()));
+            case JOIN ->
+                PlannedMoves.withJoined(
+                        view,
+                        WireText.node(request.getJoin().getNode()),
+                        decode(request.getJoin()).apply(MemberRole.USUAL));
+            case UPDATE ->
+                PlannedMoves.withRole(view, WireText.node(request.getUpdate().getNode()), decode(request.getUpdate()));
+            case REPLACE ->
+                PlannedMoves.withReplaced(
+                        view,
+                        WireText.node(request.getReplace().getNode()),
+                        WireText.node(request.getReplace().getBy()));
+            case REMOVE_ZONE -> PlannedMoves.withoutZone(view, zone(request.getRemoveZone()));
             case CHANGE_NOT_SET -> PlannedMoves.of(view);
         };
+    }
+
+    /** What the settings change of a role. */
+    static UnaryOperator<MemberRole> decode(MemberSettings settings) {
+        MemberRole given = new MemberRole(settings.getZone(), settings.getCapacity(), false);
+        return role -> new MemberRole(
+                settings.hasZone() ? given.zone() : role.zone(),
+                settings.hasCapacity() ? given.capacity() : role.capacity(),
+                role.leaving());
+    }
+
+    /** The name of a zone. A request that names none must not mean all members without a zone. */
+    static String zone(String name) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name of the zone is missing");
+        }
+        return new MemberRole(name, 1, false).zone();
     }
 
     /** A number of replicas that a partition can have. */
@@ -80,12 +114,14 @@ final class LayoutCodec {
         return number;
     }
 
-    static PlanLayoutResponse encode(PlannedMoves plan) {
+    static PlanLayoutResponse encode(PlannedMoves plan, ClusterView view) {
         PlanLayoutResponse.Builder response = PlanLayoutResponse.newBuilder()
                 .setVersion(plan.layout().version())
                 .setReplicas(plan.replicas())
                 .setWantedReplicas(plan.wanted())
                 .setPlan(plan.id())
+                .setSettings(LayoutChangeCodec.encode(
+                        ClusterAdmin.agreementOf(view).state().moves()))
                 .setSafe(plan.objection().isEmpty())
                 .setReason(plan.objection().orElse(""));
         plan.targets().forEach((partition, target) -> {

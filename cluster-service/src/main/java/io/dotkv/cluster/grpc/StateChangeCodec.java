@@ -69,6 +69,13 @@ final class StateChangeCodec {
                         .setNode(instance(set.node(), set.instance()))
                         .setZone(set.role().zone())
                         .setCapacity(set.role().capacity());
+            case MemberChange.OverrideRole set ->
+                request.getOverrideRoleBuilder()
+                        .setNode(instance(set.node(), set.instance()))
+                        .setZoneBefore(set.before().zone())
+                        .setCapacityBefore(set.before().capacity())
+                        .setZone(set.wanted().zone())
+                        .setCapacity(set.wanted().capacity());
             case MemberChange.SetLeaving set ->
                 request.getSetLeavingBuilder()
                         .setNode(instance(set.node(), set.instance()))
@@ -142,6 +149,7 @@ final class StateChangeCodec {
             case DROP_ACCEPTOR -> new AcceptorChange.Drop(RegisterCodec.decode(request.getDropAcceptor()));
             case END_HANDOVER -> new AcceptorChange.EndHandover();
             case SET_ROLE -> decode(request.getSetRole());
+            case OVERRIDE_ROLE -> decode(request.getOverrideRole());
             case SET_LEAVING ->
                 decode(
                         request.getSetLeaving().getNode(),
@@ -201,6 +209,13 @@ final class StateChangeCodec {
     private static StateChange decode(ProposeRequest.SetRole change) {
         MemberRole role = new MemberRole(change.getZone(), change.getCapacity(), false);
         return decode(change.getNode(), (node, instance) -> new MemberChange.SetRole(node, instance, role));
+    }
+
+    private static StateChange decode(ProposeRequest.OverrideRole change) {
+        MemberRole before = new MemberRole(change.getZoneBefore(), change.getCapacityBefore(), false);
+        MemberRole wanted = new MemberRole(change.getZone(), change.getCapacity(), false);
+        return decode(
+                change.getNode(), (node, instance) -> new MemberChange.OverrideRole(node, instance, before, wanted));
     }
 
     private static StateChange decode(ProposeRequest.SetFallback change) {

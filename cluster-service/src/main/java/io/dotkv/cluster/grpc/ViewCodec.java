@@ -37,7 +37,8 @@ final class ViewCodec {
                     .setWantedReplicas(agreement.state().layout().replicas())
                     .setLayoutVersion(agreement.layout().version())
                     .setPartitionsJoining(count(agreement, Placement.Phase.JOINING))
-                    .setPartitionsLeaving(count(agreement, Placement.Phase.LEAVING));
+                    .setPartitionsLeaving(
+                            count(agreement, Placement.Phase.LEAVING) + count(agreement, Placement.Phase.RETURNING));
             agreement
                     .nodes()
                     .forEach(node ->

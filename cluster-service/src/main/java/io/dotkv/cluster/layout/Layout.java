@@ -70,7 +70,7 @@ public final class Layout {
     /** The partitions that a member has a replica of, in ascending order. */
     public List<PartitionId> heldBy(NodeId node) {
         Integer number = numbers.get(node);
-        return number == null ? List.of() : numbered.which(placement -> placement.isHeldBy(number));
+        return number == null ? List.of() : numbered.heldBy(number);
     }
 
     /** The members with these numbers that have a name. */

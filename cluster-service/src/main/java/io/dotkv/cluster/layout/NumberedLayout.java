@@ -1,5 +1,7 @@
 package io.dotkv.cluster.layout;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableListMultimap;
 import io.dotkv.kernel.PartitionId;
 import java.util.Arrays;
 import java.util.Collection;
@@ -8,6 +10,7 @@ import java.util.SortedMap;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -19,6 +22,8 @@ public final class NumberedLayout {
     private final int replicas;
     private final Placement[] placements;
     private final int highestNumber;
+    private final boolean isMoving;
+    private final Supplier<ImmutableListMultimap<Integer, PartitionId>> byMember = Suppliers.memoize(this::index);
 
     /**
      * @param version the placement number, from 1
@@ -49,6 +54,7 @@ public final class NumberedLayout {
         this.replicas = replicas;
         this.placements = placements;
         this.highestNumber = highest;
+        this.isMoving = Arrays.stream(placements).anyMatch(Placement::isMoving);
     }
 
     private static int highestOf(Placement placement) {
@@ -110,12 +116,28 @@ public final class NumberedLayout {
 
     /** Whether any partition moves. */
     public boolean isMoving() {
-        return Arrays.stream(placements).anyMatch(Placement::isMoving);
+        return isMoving;
     }
 
     /** Whether the member has a replica of any partition. */
     public boolean isHolder(int member) {
-        return Arrays.stream(placements).anyMatch(placement -> placement.isHeldBy(member));
+        return byMember.get().containsKey(member);
+    }
+
+    /** The partitions that a member has a replica of, in ascending order. */
+    public List<PartitionId> heldBy(int member) {
+        return byMember.get().get(member);
+    }
+
+    private ImmutableListMultimap<Integer, PartitionId> index() {
+        ImmutableListMultimap.Builder<Integer, PartitionId> index = ImmutableListMultimap.builder();
+        for (int number = 0; number < placements.length; number++) {
+            PartitionId partition = new PartitionId(number);
+            for (int member : placements[number].holders()) {
+                index.put(member, partition);
+            }
+        }
+        return index.build();
     }
 
     /** The highest node number that it names. */

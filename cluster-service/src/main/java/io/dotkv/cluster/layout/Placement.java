@@ -12,11 +12,12 @@ import java.util.stream.IntStream;
  * The replicas of one partition, by node number. While the partition moves it has two sets of replicas. Immutable.
  *
  * <pre>
- * phase    a write reaches its level in  reads ask
- * -------  ----------------------------  ---------
- * STABLE   current                       current
- * JOINING  current, and also in next     current
- * LEAVING  current, and also in next     next
+ * phase      a write reaches its level in  reads ask
+ * ---------  ----------------------------  ---------
+ * STABLE     current                       current
+ * JOINING    current, and also in next     current
+ * LEAVING    current, and also in next     next
+ * RETURNING  current, and also in next     next
  * </pre>
  *
  * <p>The new replicas fill themselves while the phase is {@code JOINING}. The rules for each transition, and why no
@@ -36,7 +37,9 @@ public final class Placement {
         /** The new replicas take writes and catch up. */
         JOINING,
         /** The new replicas answer reads. Those that are not among the next are about to let go. */
-        LEAVING
+        LEAVING,
+        /** The move was aborted while {@code LEAVING}: the same phase with the two sets exchanged. */
+        RETURNING
     }
 
     /**
@@ -60,13 +63,21 @@ public final class Placement {
     }
 
     private static void check(int[] set) {
-        if (set.length < 1
-                || set.length > Formation.MAX_REPLICAS
-                || Arrays.stream(set).anyMatch(number -> number < 1)
-                || Arrays.stream(set).distinct().count() < set.length) {
+        if (set.length < 1 || set.length > Formation.MAX_REPLICAS || !areDistinctNumbers(set)) {
             throw new IllegalArgumentException("a partition has 1 to " + Formation.MAX_REPLICAS
                     + " replicas on different numbered members, not " + Arrays.toString(set));
         }
+    }
+
+    private static boolean areDistinctNumbers(int[] set) {
+        boolean areDistinct = true;
+        for (int index = 0; index < set.length; index++) {
+            areDistinct &= set[index] > 0;
+            for (int before = 0; before < index; before++) {
+                areDistinct &= set[before] != set[index];
+            }
+        }
+        return areDistinct;
     }
 
     /** A placement that does not move. */
@@ -87,6 +98,16 @@ public final class Placement {
         return phase != Phase.STABLE;
     }
 
+    /** Whether the partition moves, and the next replicas answer reads. */
+    public boolean isReadAtNext() {
+        return phase == Phase.LEAVING || phase == Phase.RETURNING;
+    }
+
+    /** Whether the partition moves away from its previous replicas. */
+    public boolean canAbort() {
+        return phase == Phase.JOINING || phase == Phase.LEAVING;
+    }
+
     /** The members that hold the partition; not to be changed. */
     public int[] current() {
         return current;
@@ -104,7 +125,7 @@ public final class Placement {
 
     /** The members whose answers count for a read; not to be changed. */
     public int[] readers() {
-        return phase == Phase.LEAVING ? next : current;
+        return isReadAtNext() ? next : current;
     }
 
     /** All members that have a replica, the readers first; not to be changed. */
@@ -112,7 +133,7 @@ public final class Placement {
         if (!isMoving()) {
             return current;
         }
-        int[] others = phase == Phase.LEAVING ? current : next;
+        int[] others = isReadAtNext() ? current : next;
         return IntStream.concat(Arrays.stream(readers()), Arrays.stream(others))
                 .distinct()
                 .toArray();
@@ -157,19 +178,22 @@ public final class Placement {
         return switch (phase) {
             case STABLE -> throw new IllegalStateException("a partition that does not move has no next phase");
             case JOINING -> new Placement(newVersion, Phase.LEAVING, current, next, former);
-            case LEAVING -> settled(newVersion, next, current, bootOf);
+            case LEAVING, RETURNING -> settled(newVersion, next, current, bootOf);
         };
     }
 
     /**
-     * A move is given up: the members that held the partition before hold it on. Not once the next replicas answer
-     * reads: those who do not know yet that it is given up would read there what is written elsewhere.
+     * A move is given up: the members that held the partition before hold it on. They have had every write all along.
+     * Once the next replicas answer reads, those have to refuse reads first, as at the end of any move.
      */
     Placement aborted(long newVersion, IntUnaryOperator bootOf) {
-        if (phase != Phase.JOINING) {
-            throw new IllegalStateException("a partition that is " + phase + " has no move that can be given up");
-        }
-        return settled(newVersion, current, next, bootOf);
+        return switch (phase) {
+            case JOINING -> settled(newVersion, current, next, bootOf);
+            case LEAVING ->
+                new Placement(newVersion, Phase.RETURNING, /* current= */ next, /* next= */ current, former);
+            case STABLE, RETURNING ->
+                throw new IllegalStateException("a partition that is " + phase + " has no move that can be given up");
+        };
     }
 
     private Placement settled(long newVersion, int[] staying, int[] others, IntUnaryOperator bootOf) {
@@ -189,10 +213,11 @@ public final class Placement {
      * @param isMember whether a number is that of a member
      */
     public boolean isWholeWith(IntPredicate isMember) {
-        return hasMajority(current, isMember) || (phase == Phase.LEAVING && hasMajority(next, isMember));
+        return hasMajority(current, isMember) || (isReadAtNext() && hasMajority(next, isMember));
     }
 
-    private static boolean hasMajority(int[] set, IntPredicate isMember) {
+    /** Whether the condition holds for a majority of a set of members. */
+    public static boolean hasMajority(int[] set, IntPredicate isMember) {
         return Arrays.stream(set).filter(isMember).count() > set.length / 2;
     }
 

@@ -163,7 +163,7 @@ final class Reconciler {
     }
 
     private List<RegisterEffect> change(RegisteredMember self, MemberRole role, Now now) {
-        return !self.role().leaving(false).equals(role) && changing.isDue(now)
+        return !self.configured().equals(role) && changing.isDue(now)
                 ? propose(changing, new MemberChange.SetRole(self.node(), self.instance(), role), now)
                 : List.of();
     }

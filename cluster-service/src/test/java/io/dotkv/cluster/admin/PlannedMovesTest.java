@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.cluster.NotAgreedException;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.register.state.DepartedMember.How;
+import io.dotkv.cluster.register.state.MemberChange;
+import io.dotkv.cluster.register.state.MemberRole;
 import org.junit.jupiter.api.Test;
 
 class PlannedMovesTest {
@@ -29,6 +31,41 @@ class PlannedMovesTest {
     void aNewMemberGetsItsShare() {
         PlannedMoves plan = PlannedMoves.of(Views.of(FOUR));
         assertThat(plan.targets().values()).hasSize(3).allMatch(target -> target.contains(4));
+    }
+
+    @Test
+    void aPlanForAJoinIsThePlanAfterIt() {
+        PlannedMoves plan = PlannedMoves.withJoined(Views.of(THREE), node("d"), MemberRole.USUAL);
+        assertThat(plan.id())
+                .isNotEmpty()
+                .isEqualTo(PlannedMoves.of(Views.of(FOUR)).id());
+        assertThat(PlannedMoves.withJoined(Views.of(THREE), node("a"), MemberRole.USUAL)
+                        .objection())
+                .isPresent();
+    }
+
+    @Test
+    void aReplacementGetsThePartitionsOfTheReplacedMember() {
+        PlannedMoves plan = PlannedMoves.withReplaced(Views.of(THREE, "c"), node("c"), node("d"));
+        assertThat(plan.targets().values())
+                .hasSize(4)
+                .allSatisfy(target -> assertThat(target).containsExactlyInAnyOrder(1, 2, 4));
+        assertThat(plan.objection()).isEmpty();
+    }
+
+    @Test
+    void aZoneWithAMajorityOfSomeReplicasCannotBeRemovedSafely() {
+        MemberRole east = new MemberRole("east", 1, false);
+        ClusterState state = after(
+                THREE,
+                new MemberChange.SetRole(node("b"), "b-1", east),
+                new MemberChange.SetRole(node("c"), "c-1", east));
+        assertThat(PlannedMoves.withoutZone(Views.of(state, "b", "c"), "east")
+                        .objection()
+                        .orElseThrow())
+                .contains("could be lost");
+        assertThatThrownBy(() -> PlannedMoves.withoutZone(Views.of(state), "west"))
+                .hasMessageContaining("no member is in zone");
     }
 
     @Test

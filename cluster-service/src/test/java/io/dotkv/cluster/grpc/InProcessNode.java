@@ -79,7 +79,7 @@ final class InProcessNode implements AutoCloseable {
     private Server listen() throws IOException {
         return InProcessServerBuilder.forName(address)
                 .directExecutor()
-                .addService(new ClusterGrpcService(cluster, cluster, new SystemClock()))
+                .addService(new ClusterGrpcService(cluster, cluster, new SystemClock(), Runnable::run))
                 .addService(new GossipGrpcService(gossip))
                 .build()
                 .start();

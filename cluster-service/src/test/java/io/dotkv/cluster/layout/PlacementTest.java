@@ -64,10 +64,12 @@ class PlacementTest {
     }
 
     @Test
-    void aMoveIsNotGivenUpOnceTheNewReplicasAnswerReads() {
-        assertThatIllegalStateException()
-                .isThrownBy(() -> LEAVING.aborted(10, PlacementTest::bootOf))
-                .withMessageContaining("LEAVING");
+    void aMoveThatIsGivenUpOnceTheNewReplicasAnswerReadsRunsBackwardsOnce() {
+        Placement returning = LEAVING.aborted(10, PlacementTest::bootOf);
+        assertThat(returning.readers()).containsExactly(1, 2, 3);
+        assertThat(returning.holders()).containsExactly(1, 2, 3, 4);
+        assertThat(returning.advanced(11, PlacementTest::bootOf)).isEqualTo(settled(11, Map.of(4, 40), 1, 2, 3));
+        assertThatIllegalStateException().isThrownBy(() -> returning.aborted(11, PlacementTest::bootOf));
         assertThatIllegalStateException().isThrownBy(() -> STABLE.aborted(10, PlacementTest::bootOf));
     }
 
@@ -112,6 +114,8 @@ class PlacementTest {
             LEAVING,  2,            2,             1E 3E 4E
             LEAVING,  14,           41,            2E 3E
             LEAVING,  5,            56,            1E 2E 3E 4E
+            RETURNING,12,           123,           4E
+            RETURNING,34,           432,           1E
             """)
     void afterALossThoseWhoHaveEverythingGoOnOrElseThoseWhoAreLeft(
             Phase phase, String left, String replicas, String former) {
@@ -119,6 +123,7 @@ class PlacementTest {
             case STABLE -> STABLE;
             case JOINING -> JOINING;
             case LEAVING -> LEAVING;
+            case RETURNING -> LEAVING.aborted(10, PlacementTest::bootOf);
         };
         Placement after = before.afterLoss(
                 20,

@@ -111,6 +111,12 @@ public final class Client implements AutoCloseable {
         return attempt(Kind.READ, endpoint, method, request, deadline(), timeout.toNanos());
     }
 
+    /** The same with a second at most, for a node that is believed to be down. */
+    public <Q, R> R readBrieflyAt(Endpoint endpoint, MethodDescriptor<Q, R> method, Q request) throws CallFailed {
+        long nanos = Math.min(timeout.toNanos(), LONGEST_PAUSE_NANOS);
+        return attempt(Kind.READ, endpoint, method, request, System.nanoTime() + nanos, nanos);
+    }
+
     private <Q, R> R round(Kind kind, MethodDescriptor<Q, R> method, Q request, long deadline) throws CallFailed {
         CallFailed told = null;
         for (int index = 0; ; index++) {

@@ -2,6 +2,8 @@ package io.dotkv.launcher.node;
 
 import static io.dotkv.launcher.cli.format.UsageException.refuse;
 
+import io.dotkv.cluster.Agreement;
+import io.dotkv.cluster.layout.Layout;
 import io.dotkv.cluster.local.ClusterRecovery;
 import io.dotkv.cluster.register.state.AcceptorId;
 import io.dotkv.cluster.register.state.ClusterState;
@@ -12,13 +14,22 @@ import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
+import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.rocksdb.RocksEngine;
+import io.dotkv.storage.rocksdb.RocksSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +48,6 @@ import picocli.CommandLine.Option;
         },
         exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
 public final class ClusterRecoverCommand extends ConsoleCommand {
-    private static final int SHOWN = 20;
 
     @Option(
             names = "--data",
@@ -61,36 +71,72 @@ public final class ClusterRecoverCommand extends ConsoleCommand {
         super(console);
     }
 
-    /** Says how many partitions may lack writes afterwards. */
+    /** Lists the partitions that may lack writes afterwards. */
     private void tellOfLoss(ClusterState state) {
         BitSet left = new BitSet();
         state.members().stream()
                 .filter(member -> !lost.contains(member.node().name()))
                 .forEach(member -> left.set(member.number()));
-        List<PartitionId> empty = state.layout()
-                .which(placement -> Arrays.stream(placement.holders()).noneMatch(left::get));
-        int weak = state.layout()
-                        .which(placement -> !placement.isWholeWith(left::get))
-                        .size()
-                - empty.size();
-        if (weak > 0) {
-            console.say(
-                    DisplayText.count(weak, "partition has", "partitions have")
-                            + " fewer than a majority of the replicas left. Writes that only the lost nodes had are lost there.");
+        List<PartitionId> affected = state.layout().which(placement -> !placement.isWholeWith(left::get));
+        if (affected.isEmpty()) {
+            return;
         }
-        if (!empty.isEmpty()) {
-            console.say(DisplayText.count(empty.size(), "partition has", "partitions have")
-                    + " no replica left and will be empty: "
-                    + empty.stream().limit(SHOWN).map(PartitionId::toString).collect(Collectors.joining(", "))
-                    + (empty.size() > SHOWN ? ", …" : "") + ".");
+        Layout layout = Agreement.of(state).layout();
+        Map<PartitionId, String> clocks = clocks(affected);
+        Table table = new Table().row("PARTITION", "LEFT ON", "CLOCK HERE");
+        int empty = 0;
+        for (PartitionId partition : affected) {
+            List<String> nodes =
+                    layout
+                            .named(Arrays.stream(layout.placementOf(partition).holders())
+                                    .filter(left::get)
+                                    .toArray())
+                            .stream()
+                            .map(NodeId::name)
+                            .toList();
+            table.row(
+                    partition.toString(),
+                    nodes.isEmpty() ? "-" : String.join(",", nodes),
+                    clocks.getOrDefault(partition, "-"));
+            empty += nodes.isEmpty() ? 1 : 0;
         }
+        table.printTo(console.out());
+        console.say(
+                DisplayText.count(affected.size(), "partition has", "partitions have")
+                        + " fewer than a majority of the replicas left. The writes in the clock of a survivor are safe; others may be lost.");
+        if (empty > 0) {
+            console.say(DisplayText.count(empty, "partition has", "partitions have")
+                    + " no replica left and will be empty.");
+        }
+    }
+
+    /** The clocks of those partitions that the folder has a replica of. */
+    private Map<PartitionId, String> clocks(List<PartitionId> partitions) {
+        Map<PartitionId, String> clocks = new TreeMap<>();
+        Path files = data.resolve("storage").resolve("rocksdb");
+        if (Files.exists(files.resolve("CURRENT"))) {
+            try (Engine engine = RocksEngine.open(RocksSettings.in(files))) {
+                partitions.stream()
+                        .map(PartitionStore::new)
+                        .filter(store -> store.replicaId(engine) != null)
+                        .forEach(store -> clocks.put(
+                                store.partition(), store.clock(engine).toString()));
+            } catch (EngineException unreadable) {
+                console.say("the clocks cannot be read: " + unreadable.getMessage());
+            }
+        }
+        return clocks;
     }
 
     @Override
     public Integer call() throws IOException {
-        FileClusterStore store = new FileClusterStore(data.resolve("cluster"), false);
-        store.lock();
-        ClusterRecovery recovery = new ClusterRecovery(store);
+        try (FileClusterStore store = new FileClusterStore(data.resolve("cluster"), false)) {
+            store.lock();
+            return recover(new ClusterRecovery(store));
+        }
+    }
+
+    private int recover(ClusterRecovery recovery) throws IOException {
         ClusterRecovery.Survivor survivor = recovery.survivor();
         List<AcceptorId> acceptors = survivor.state().acceptors().present();
         refuse(lost.contains(survivor.node().name()), survivor.node() + " is the surviving node: this is its folder");

@@ -84,8 +84,8 @@ final class Layers {
     Layers(NodeSettings settings, Ports ports, Consumer<Throwable> fatal) {
         this.settings = settings;
         this.ports = ports;
-        this.assembly =
-                new NodeAssembly(new NodeAssembly.ProcessPorts(ports.clock(), ports.scheduler(), ports::random, fatal));
+        this.assembly = new NodeAssembly(
+                new NodeAssembly.ProcessPorts(ports.clock(), ports.scheduler(), ports.planner(), ports::random, fatal));
         ExchangeSettings defaults = ExchangeSettings.defaults();
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().ofHeap(STREAM)));
@@ -181,7 +181,7 @@ final class Layers {
                 news,
                 new GrpcClusterTransport(ports.channels()::to, ports.resolver()),
                 ports::secureBytes);
-        services.add(new ClusterGrpcService(cluster, cluster, ports.clock()));
+        services.add(new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner()));
     }
 
     private ClusterSettings clusterSettings() {
@@ -206,7 +206,7 @@ final class Layers {
                 ? Optional.of(storage)
                 : settings.remote()
                         .storage()
-                        .map(address -> peers.at(settings.name().name(), address.toString()));
+                        .map(address -> peers.own(settings.name().name(), address.toString()));
         assembly.onClose(peers::close);
         LocalReplication local = assembly.replication(
                 members, own, peers, new GrpcPullPrompt(ports.channels()::to), replicationSettings());

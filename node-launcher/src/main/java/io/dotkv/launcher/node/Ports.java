@@ -31,6 +31,8 @@ final class Ports implements AutoCloseable {
             (thread, failure) -> LOG.error("unexpected error in a task of {}", thread.getName(), failure));
     private final ExecutorService resolver = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("dotkv-resolver").factory());
+    private final ExecutorService planner = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("dotkv-planner").factory());
     private final EventLoops loops;
     private final PeerChannels channels;
 
@@ -63,6 +65,11 @@ final class Ports implements AutoCloseable {
         return resolver;
     }
 
+    /** Where layouts are computed. */
+    Executor planner() {
+        return planner;
+    }
+
     EventLoops loops() {
         return loops;
     }
@@ -90,6 +97,7 @@ final class Ports implements AutoCloseable {
         channels.close();
         scheduler.close();
         resolver.shutdownNow();
+        planner.shutdownNow();
         loops.close();
     }
 }

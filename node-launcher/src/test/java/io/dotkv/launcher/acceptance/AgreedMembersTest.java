@@ -2,6 +2,7 @@ package io.dotkv.launcher.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.Run;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
 import io.dotkv.proto.cluster.v1.Health;
@@ -67,6 +68,40 @@ final class AgreedMembersTest {
             }
             assertThat(Calls.values(Calls.get(n2, "key", Consistency.QUORUM)))
                     .containsExactly("through a node that joined later");
+        }
+    }
+
+    @Test
+    void aRecoveryReportsWhatMayBeMissingAndLeadsBackToAWholeCluster() {
+        try (RunningCluster cluster = new RunningCluster("--rebalance-after", "500ms", "--partitions", "4")) {
+            RunningNode n1 = cluster.node(1);
+            Calls.answered(LIMIT, "all have it", () -> Calls.put(n1, "key", "kept", "", Consistency.ALL));
+            cluster.nodes().forEach(RunningNode::kill);
+            Run recovery = Run.of(
+                    "cluster",
+                    "recover",
+                    "--data",
+                    cluster.folder().resolve("n1").toString(),
+                    "--lost",
+                    "n2,n3",
+                    "--yes");
+            assertThat(recovery.out()).as(recovery.err()).hasLineCount(5).containsPattern("n1 +\\{\\d\\.1:1");
+            n1.start().awaitServing();
+            try (RunningNode n4 = cluster.further("n4", cluster.folder()).start();
+                    RunningNode n5 = cluster.further("n5", cluster.folder()).start()) {
+                n5.awaitServing();
+                Calls.await(
+                        LIMIT,
+                        "three replicas answer",
+                        () -> Calls.get(n4, "key", Consistency.ALL).getAnsweredByCount() == 3);
+                assertThat(Calls.values(Calls.get(n5, "key", Consistency.ONE))).containsExactly("kept");
+                Calls.await(
+                        LIMIT,
+                        "the cluster is whole",
+                        () -> Run.of("cluster", "status", "--require", "whole", "-e", n1.endpoint())
+                                        .exitCode()
+                                == 0);
+            }
         }
     }
 

@@ -11,13 +11,17 @@ import io.dotkv.proto.replication.v1.Entry;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ScanRequest;
+import io.dotkv.proto.storage.v1.DescribeRequest;
+import io.dotkv.proto.storage.v1.Transfers;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,8 +46,9 @@ final class ElasticClusterTest {
     private static final int CLIENTS = 4;
     private static final int KEYS_OF_CLIENT = 50;
     private static final int LOADED = 3_000;
+    private static final int VALUE_BYTES = 100;
     private static final int PARTITIONS = 256;
-    private static final Duration MOVE = Duration.ofMinutes(3);
+    private static final Duration MOVE = Duration.ofMinutes(10);
 
     private final List<RunningNode> endpoints = new CopyOnWriteArrayList<>();
     private final AtomicBoolean enough = new AtomicBoolean();
@@ -53,21 +59,34 @@ final class ElasticClusterTest {
     void aClusterGrowsAndShrinksWhileClientsWriteAndRead() throws Exception {
         try (RunningCluster cluster = new RunningCluster("--rebalance-after", "500ms");
                 RunningNode n4 = cluster.further("n4", cluster.folder());
-                ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+                ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
+                AutoCloseable _ = () -> enough.set(true)) {
             load(cluster, LOADED);
             endpoints.addAll(cluster.nodes());
             List<Future<Map<String, String>>> work = IntStream.range(0, CLIENTS)
                     .mapToObj(client -> clients.submit(() -> writeAndRead(client)))
                     .toList();
 
+            String n2 = cluster.node(2).endpoint();
+            assertThat(Calls.command(n2, "cluster", "plan", "--join", "n4"))
+                    .contains("192 partitions would move")
+                    .containsPattern("n4 would copy about 2,\\d+ keys");
             endpoints.add(n4.start().awaitServing());
             awaitShares(cluster.node(2), Map.of("n1", 192, "n2", 192, "n3", 192, "n4", 192));
+            Transfers copied = n4.storage()
+                    .describe(DescribeRequest.getDefaultInstance())
+                    .getLoad()
+                    .getTransfers();
+            assertThat(copied.getPartitionsIn()).isEqualTo(192);
+            assertThat(copied.getBytesIn()).isGreaterThan(LOADED / 2L * VALUE_BYTES);
+            Calls.command(n2, "cluster", "set", "n4", "--capacity", "3");
+            awaitShares(cluster.node(2), Map.of("n1", 171, "n2", 171, "n3", 170, "n4", PARTITIONS));
 
             RunningNode n1 = cluster.node(1);
             assertThat(n1.cluster()
                             .leaveForGood(LeaveForGoodRequest.getDefaultInstance())
                             .getPartitions())
-                    .isEqualTo(192);
+                    .isBetween(170, 171);
             awaitShares(cluster.node(2), Map.of("n2", PARTITIONS, "n3", PARTITIONS, "n4", PARTITIONS));
             assertThat(n1.awaitEnd()).as("exit code of n1").isZero();
 
@@ -84,7 +103,8 @@ final class ElasticClusterTest {
     }
 
     /** Partitions move while a node is killed and starts again. */
-    private void step(String change, RunningNode asked, RunningNode killed, Map<String, Integer> shares) {
+    private void step(String change, RunningNode asked, Map<String, Integer> shares) {
+        RunningNode killed = endpoints.get(new Random().nextInt(endpoints.size()));
         long startNanos = System.nanoTime();
         int before = retries.get();
         int putsBefore = puts.get();
@@ -97,7 +117,7 @@ final class ElasticClusterTest {
         System.out.printf(
                 Locale.ROOT,
                 "%s: %.0f s, %.0f puts per second, %d calls repeated%n",
-                change,
+                change + ", " + killed.name() + " killed",
                 seconds,
                 (puts.get() - putsBefore) / seconds,
                 retries.get() - before);
@@ -110,7 +130,8 @@ final class ElasticClusterTest {
         try (RunningCluster cluster = new RunningCluster("--rebalance-after", "500ms");
                 RunningNode n4 = cluster.further("n4", cluster.folder());
                 RunningNode n5 = cluster.further("n5", cluster.folder());
-                ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+                ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
+                AutoCloseable _ = () -> enough.set(true)) {
             load(cluster, loaded);
             endpoints.addAll(cluster.nodes());
             List<Future<Map<String, String>>> work = IntStream.range(0, CLIENTS)
@@ -119,32 +140,80 @@ final class ElasticClusterTest {
             RunningNode asked = cluster.node(2);
             endpoints.add(n4.start().awaitServing());
             Map<String, Integer> ofFour = Map.of("n1", 192, "n2", 192, "n3", 192, "n4", 192);
-            step("3 to 4 nodes", asked, cluster.node(3), ofFour);
+            step("3 to 4 nodes", asked, ofFour);
             endpoints.add(n5.start().awaitServing());
-            step("4 to 5 nodes", asked, n4, Map.of("n1", 154, "n2", 154, "n3", 154, "n4", 153, "n5", 153));
+            step("4 to 5 nodes", asked, Map.of("n1", 154, "n2", 154, "n3", 154, "n4", 153, "n5", 153));
             endpoints.remove(n5);
             n5.cluster().leaveForGood(LeaveForGoodRequest.getDefaultInstance());
-            step("5 to 4 nodes", asked, cluster.node(1), ofFour);
+            step("5 to 4 nodes", asked, ofFour);
             endpoints.remove(n4);
             n4.cluster().leaveForGood(LeaveForGoodRequest.getDefaultInstance());
-            step("4 to 3 nodes", asked, cluster.node(3), Map.of("n1", 256, "n2", 256, "n3", 256));
+            step("4 to 3 nodes", asked, Map.of("n1", 256, "n2", 256, "n3", 256));
             enough.set(true);
             Map<String, String> acknowledged = new HashMap<>();
             for (Future<Map<String, String>> each : work) {
                 acknowledged.putAll(each.get());
             }
             assertThat(contents(asked, "own-")).isEqualTo(acknowledged);
-            assertThat(contents(asked, "loaded-")).hasSize(loaded);
+            assertThat(Calls.command(asked.endpoint(), "count", "--prefix", "loaded-", "--output", "raw"))
+                    .isEqualToIgnoringWhitespace(Integer.toString(loaded));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
+    void oneReplicaBecomesThreeAndFiveAndOneAgain() throws Exception {
+        try (RunningCluster cluster = new RunningCluster(1, RunningNode::start, "--rebalance-after", "500ms");
+                ExecutorService clients = Executors.newSingleThreadExecutor()) {
+            load(cluster, LOADED);
+            RunningNode n1 = cluster.node(1);
+            endpoints.add(n1);
+            Future<Map<String, String>> work = clients.submit(() -> writeAndRead(0));
+            try {
+                for (int size : new int[] {3, 5, 3, 1}) {
+                    resize(cluster, size);
+                    Calls.command(n1.endpoint(), "cluster", "replicas", Integer.toString(size));
+                    awaitShares(
+                            n1, endpoints.stream().collect(Collectors.toMap(RunningNode::name, node -> PARTITIONS)));
+                    System.out.printf(
+                            Locale.ROOT, "%d replicas: %d puts, %d calls repeated%n", size, puts.get(), retries.get());
+                }
+            } finally {
+                enough.set(true);
+            }
+            assertThat(work.get()).isEqualTo(contents(n1, "own-"));
+            assertThat(contents(n1, "loaded-")).hasSize(LOADED);
+        }
+    }
+
+    private void resize(RunningCluster cluster, int size) {
+        while (endpoints.size() < size) {
+            RunningNode node = new RunningNode(
+                    "n" + (endpoints.size() + 1),
+                    RunningNode.freePort(),
+                    cluster.folder(),
+                    "--seeds",
+                    cluster.node(1).endpoint(),
+                    "--expect",
+                    "1");
+            cluster.nodes().add(node);
+            endpoints.add(node.start().awaitServing());
+        }
+        while (endpoints.size() > size) {
+            endpoints.removeLast().cluster().leaveForGood(LeaveForGoodRequest.getDefaultInstance());
         }
     }
 
     private static void load(RunningCluster cluster, int loaded) throws IOException {
         Path file = cluster.folder().resolve("loaded.tsv");
-        Files.write(
-                file,
-                IntStream.range(0, loaded)
-                        .mapToObj(key -> "loaded-" + key + "\tvalue " + key)
-                        .toList());
+        Random random = new Random(1);
+        byte[] value = new byte[VALUE_BYTES * 3 / 4];
+        try (BufferedWriter lines = Files.newBufferedWriter(file)) {
+            for (int key = 0; key < loaded; key++) {
+                random.nextBytes(value);
+                lines.write("loaded-" + key + "\t" + Base64.getEncoder().encodeToString(value) + "\n");
+            }
+        }
         Calls.command(cluster.node(1).endpoint(), "load", file.toString());
     }
 
@@ -194,7 +263,8 @@ final class ElasticClusterTest {
         long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (true) {
             try {
-                return call.apply(endpoints.get(random.nextInt(endpoints.size())));
+                List<RunningNode> nodes = List.copyOf(endpoints);
+                return call.apply(nodes.get(random.nextInt(nodes.size())));
             } catch (StatusRuntimeException failure) {
                 assertThat(failure.getStatus().getCode())
                         .as("%s", failure)

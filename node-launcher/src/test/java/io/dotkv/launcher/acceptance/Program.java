@@ -93,6 +93,10 @@ final class Program {
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 "io.dotkv.launcher.Dotkv"));
+        if (!"full".equals(System.getProperty("dotkv.figures"))) {
+            // The process ends before optimized code would pay off.
+            command.add(launcher.size() + 1, "-XX:TieredStopAtLevel=1");
+        }
         command.addAll(List.of(arguments));
         try {
             ProcessBuilder process = new ProcessBuilder(command);

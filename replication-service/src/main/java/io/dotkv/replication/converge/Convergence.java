@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class Convergence {
     private final PullReports reports = new PullReports();
     private volatile long lookedNanos;
     private @Nullable Topology topology;
+    private SortedMap<NodeId, Set<PartitionId>> shared = new TreeMap<>();
     private long placement;
 
     private static final class Running {
@@ -83,20 +85,19 @@ public final class Convergence {
 
     /** The cluster is this now. */
     public void topology(Topology newer, NodeId self) {
+        if (newer.equals(topology)) {
+            return;
+        }
         topology = newer;
-        giveUpPaused(newer, self);
+        SortedMap<NodeId, Set<PartitionId>> before = shared;
+        shared = shared(newer, self);
+        giveUpPaused();
         throttle.limit(newer.agreement().state().moves().bytesPerSecond());
-        List<NodeId> peers = newer.all().stream()
-                .filter(replica -> !replica.isOwn())
-                .map(ReplicaClient::node)
-                .filter(node -> !shared(newer, self, node).isEmpty())
-                .toList();
-        reports.peers(peers);
-        schedule.peers(peers, nowNanos());
-        if (newer.placement() > placement) {
-            // The own storage may coordinate writes of partitions that others coordinated before.
+        reports.peers(shared.keySet());
+        schedule.peers(shared.keySet(), nowNanos());
+        if (newer.placement() > placement || !shared.equals(before)) {
             placement = newer.placement();
-            doubt();
+            rounds.restart();
         }
     }
 
@@ -118,7 +119,7 @@ public final class Convergence {
     private void doubt() {
         Topology current = topology;
         if (current != null) {
-            current.all().forEach(replica -> replica.pulled(false));
+            current.all().forEach(replica -> replica.pulledUnder(0));
         }
         rounds.restart();
     }
@@ -130,13 +131,17 @@ public final class Convergence {
         lookedNanos = nowNanos;
         boolean changed = false;
         for (ReplicaClient replica : current.all()) {
-            changed |= replica.look(nowNanos);
+            changed |= replica.look(nowNanos) && (replica.isOwn() || shared.containsKey(replica.node()));
         }
         if (wasAway || changed) {
             doubt();
             schedule.demand(nowNanos);
         }
-        if (schedule.peers().stream().anyMatch(node -> isUnheard(current.replica(node)))) {
+        shared.keySet().stream()
+                .filter(node ->
+                        !running.containsKey(node) && !current.replica(node).isReachable())
+                .forEach(node -> reports.waits(node, "its storage cannot be reached", nowNanos));
+        if (shared.keySet().stream().anyMatch(node -> isUnheard(current.replica(node)))) {
             listen(current);
         }
     }
@@ -158,13 +163,12 @@ public final class Convergence {
 
     private void heard(Topology current, PeerLag lag) {
         long nowNanos = nowNanos();
-        for (ReplicaClient peer : current.all()) {
-            boolean isMeant = current.agreement().numberOf(peer.node()).equals(OptionalInt.of(lag.node()))
-                    && schedule.peers().contains(peer.node());
-            if (isMeant && peer.heard(lag.reportedAgoNanos(), nowNanos)) {
-                peer.pulled(false);
-                rounds.restart();
-                schedule.demand(nowNanos);
+        for (NodeId node : current.layout().named(new int[] {lag.node()})) {
+            ReplicaClient peer = current.replica(node);
+            if (shared.containsKey(node) && peer.heard(lag.reportedAgoNanos(), nowNanos)) {
+                peer.pulledUnder(0);
+                rounds.restart(node);
+                schedule.demand(node, nowNanos);
             }
         }
     }
@@ -178,6 +182,10 @@ public final class Convergence {
         look(current);
         giveUpStalled();
         lateDeltas.late(current.all(), nowNanos()).forEach(onLate);
+        beginDue(current);
+    }
+
+    private void beginDue(Topology current) {
         if (!own.isReachable()) {
             return;
         }
@@ -206,15 +214,19 @@ public final class Convergence {
     }
 
     private void begin(Topology current, NodeId node) {
+        if (running.containsKey(node)) {
+            // It was no peer for a while. The end of that pull makes it due again.
+            return;
+        }
         NodeId self = current.all().getFirst().node();
         OptionalInt number = current.agreement().numberOf(self);
         if (number.isEmpty()) {
             // This node is a member no more, and about to stop.
             return;
         }
-        Set<PartitionId> shared = shared(current, self, node);
-        PullRounds.Part part = rounds.next(node, shared, busy(), schedule.reachable());
-        if (part.partitions().isEmpty() && !shared.isEmpty()) {
+        Set<PartitionId> common = shared.getOrDefault(node, Set.of());
+        PullRounds.Part part = rounds.next(node, common, busy(), schedule.atOnce());
+        if (part.partitions().isEmpty() && !common.isEmpty()) {
             schedule.goOn(node, nowNanos());
             return;
         }
@@ -246,7 +258,7 @@ public final class Convergence {
         boolean isOver = rounds.ended(node, part, failed, !ended.allVote());
         Topology current = topology;
         if (current != null && part.round().isCurrent()) {
-            current.find(node).ifPresent(replica -> replica.pulled(true));
+            current.find(node).ifPresent(replica -> replica.pulledUnder(placement));
         }
         if (isOver) {
             schedule.ended(node, part.round().isSoonAgain(), nowNanos());
@@ -257,15 +269,17 @@ public final class Convergence {
         if (ended.ownForgot()) {
             onOwnForgot.run();
         }
-        if (!isOver) {
-            tick();
+        if (current != null && !failed) {
+            beginDue(current);
         }
     }
 
-    /** Ends the copies that run when moves are paused. */
-    private void giveUpPaused(Topology newer, NodeId self) {
+    /** Ends the copies that run when moves are paused or aborted. A donor that lets go still has its snapshot. */
+    private void giveUpPaused() {
+        Set<PartitionId> wanted = new LinkedHashSet<>();
+        shared.values().forEach(wanted::addAll);
         running.forEach((node, one) -> {
-            if (!shared(newer, self, node).containsAll(one.part.partitions())) {
+            if (!wanted.containsAll(one.part.partitions())) {
                 one.pull.giveUp("moves are paused, or partitions have moved");
             }
         });
@@ -273,29 +287,36 @@ public final class Convergence {
 
     private void giveUpStalled() {
         long nowNanos = nowNanos();
-        for (Running one : List.copyOf(running.values())) {
+        for (Map.Entry<NodeId, Running> entry : running.entrySet()) {
+            Running one = entry.getValue();
             long progress = one.pull.progress();
             if (progress != one.progress) {
                 one.progress = progress;
                 one.progressedNanos = nowNanos;
+                reports.progressed(entry.getKey());
             } else if (nowNanos - one.progressedNanos
                     > surroundings.settings().pulls().stallNanos()) {
                 one.pull.giveUp("no message for a long time");
+            } else if (nowNanos - one.progressedNanos > PATIENCE_NANOS) {
+                reports.waits(entry.getKey(), "it sends nothing", one.progressedNanos);
             }
         }
     }
 
-    /**
-     * The partitions that the own storage is to pull from a peer. While moves are paused, new replicas copy nothing.
-     */
-    private static Set<PartitionId> shared(Topology current, NodeId self, NodeId peer) {
+    /** The partitions to pull from each peer. While moves are paused, new replicas copy nothing. */
+    private static SortedMap<NodeId, Set<PartitionId>> shared(Topology current, NodeId self) {
         Layout layout = current.layout();
-        Set<PartitionId> shared = new LinkedHashSet<>(layout.heldBy(self));
-        shared.retainAll(layout.heldBy(peer));
-        OptionalInt number = current.agreement().numberOf(self);
-        if (current.agreement().state().moves().isPaused() && number.isPresent()) {
-            shared.removeIf(partition -> layout.placementOf(partition).isJoining(number.getAsInt()));
+        int number = current.agreement().numberOf(self).orElse(0);
+        boolean isPaused = current.agreement().state().moves().isPaused();
+        SortedMap<NodeId, Set<PartitionId>> shared = new TreeMap<>();
+        for (PartitionId partition : layout.heldBy(self)) {
+            if (!isPaused || !layout.placementOf(partition).isJoining(number)) {
+                layout.holdersOf(partition)
+                        .forEach(peer -> shared.computeIfAbsent(peer, first -> new LinkedHashSet<>())
+                                .add(partition));
+            }
         }
+        shared.remove(self);
         return shared;
     }
 

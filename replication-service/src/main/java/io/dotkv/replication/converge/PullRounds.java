@@ -106,4 +106,12 @@ final class PullRounds {
         rounds.values().forEach(round -> round.outdated = true);
         rounds.clear();
     }
+
+    /** The same for the round with one peer. */
+    void restart(NodeId peer) {
+        Round round = rounds.remove(peer);
+        if (round != null) {
+            round.outdated = true;
+        }
+    }
 }

@@ -5,6 +5,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.ports.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,11 +52,11 @@ final class PullSchedule {
         }
     }
 
-    /** The peers to begin a pull from now. */
+    /** The peers to begin a pull from now: those that have been due for longest, so that each has its turn. */
     List<NodeId> begin(long nowNanos, Predicate<NodeId> isReachable) {
         long free =
                 maxPulls - peers.values().stream().filter(peer -> peer.pulling).count();
-        List<NodeId> begun = new ArrayList<>();
+        List<Map.Entry<NodeId, Peer>> due = new ArrayList<>();
         for (Map.Entry<NodeId, Peer> entry : peers.entrySet()) {
             Peer peer = entry.getValue();
             boolean reachable = isReachable.test(entry.getKey());
@@ -63,13 +64,15 @@ final class PullSchedule {
                 peer.dueNanos = nowNanos;
             }
             peer.reachable = reachable;
-            if (reachable && !peer.pulling && peer.dueNanos - nowNanos <= 0 && free > 0) {
-                peer.pulling = true;
-                free--;
-                begun.add(entry.getKey());
+            if (reachable && !peer.pulling && peer.dueNanos - nowNanos <= 0) {
+                due.add(entry);
             }
         }
-        return begun;
+        due.sort(Comparator.comparingLong(entry -> entry.getValue().dueNanos - nowNanos));
+        List<Map.Entry<NodeId, Peer>> begun =
+                due.stream().limit(Math.max(0, free)).toList();
+        begun.forEach(entry -> entry.getValue().pulling = true);
+        return begun.stream().map(Map.Entry::getKey).toList();
     }
 
     /** A pull has ended; the next one follows sooner when this one failed or this node has still to catch up. */
@@ -93,14 +96,12 @@ final class PullSchedule {
         }
     }
 
-    /** The peers that there are. */
-    List<NodeId> peers() {
-        return List.copyOf(peers.keySet());
-    }
-
-    /** How many peers can be pulled from. */
-    int reachable() {
-        return (int) peers.values().stream().filter(peer -> peer.reachable).count();
+    /** How many peers can be pulled from at once. */
+    int atOnce() {
+        return (int) peers.values().stream()
+                .filter(peer -> peer.reachable)
+                .limit(maxPulls)
+                .count();
     }
 
     /** Something may be missing here: every peer is due soon. */
@@ -116,8 +117,14 @@ final class PullSchedule {
      * has ended.
      */
     void demand(long nowNanos) {
-        for (Peer peer : peers.values()) {
-            peer.dueNanos = nowNanos;
+        peers.keySet().forEach(node -> demand(node, nowNanos));
+    }
+
+    /** The same for one peer. */
+    void demand(NodeId node, long nowNanos) {
+        Peer peer = peers.get(node);
+        if (peer != null) {
+            peer.dueNanos = nowNanos - peer.dueNanos < 0 ? nowNanos : peer.dueNanos;
             peer.again = peer.pulling;
         }
     }

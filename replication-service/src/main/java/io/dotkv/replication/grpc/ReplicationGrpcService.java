@@ -7,6 +7,8 @@ import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResponse;
 import io.dotkv.proto.replication.v1.ExplainRequest;
 import io.dotkv.proto.replication.v1.ExplainResponse;
+import io.dotkv.proto.replication.v1.GetPullsRequest;
+import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PipelineRequest;
@@ -179,6 +181,12 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
     @Override
     public void pullNow(PullNowRequest request, StreamObserver<PullNowResponse> out) {
         serve(() -> request, pull -> admin.pullNow(), (pull, done) -> PullNowResponse.getDefaultInstance(), unary(out));
+    }
+
+    @Override
+    public void getPulls(GetPullsRequest request, StreamObserver<GetPullsResponse> out) {
+        out.onNext(ConvergenceCodec.encode(admin.pulls(), clock.monotonicNanos()));
+        out.onCompleted();
     }
 
     /** Reads an operation from a request. */

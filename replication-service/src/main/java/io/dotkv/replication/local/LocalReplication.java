@@ -40,7 +40,6 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.Storage;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -248,7 +247,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 isReady(),
                 own == null || own.isAssigned(),
                 requests.admission().inFlight() + scans.admission().inFlight(),
-                own == null ? List.of() : own.peers());
+                admin.pulls());
     }
 
     /** Whether there is a cluster, and a storage of it that can be asked: the own one if a replica of it votes. */

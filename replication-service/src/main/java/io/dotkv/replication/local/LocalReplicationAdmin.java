@@ -8,6 +8,7 @@ import io.dotkv.replication.ConvergenceResult;
 import io.dotkv.replication.ExplainResult;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.ReplicationAdmin;
+import io.dotkv.replication.ReplicationStatus;
 import io.dotkv.replication.converge.PendingConvergence;
 import io.dotkv.replication.explain.PendingExplanation;
 import io.dotkv.replication.ports.PullPrompt;
@@ -49,6 +50,11 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
                 .filter(member -> !member.node().equals(view.self()))
                 .toList();
         topology = newer;
+    }
+
+    @Override
+    public List<ReplicationStatus.PeerStatus> pulls() {
+        return own == null ? List.of() : own.peers();
     }
 
     @Override

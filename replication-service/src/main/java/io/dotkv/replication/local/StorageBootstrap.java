@@ -22,6 +22,7 @@ import io.dotkv.storage.assignment.HeldPartition;
 import io.dotkv.storage.assignment.ReleasedPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -279,6 +280,7 @@ public final class StorageBootstrap {
     private Assignment assignment(NodeId self, Agreement agreement) {
         Layout layout = agreement.layout();
         RegisteredMember member = agreement.state().member(self).orElseThrow();
+        BitSet members = agreement.state().numbers();
         return new Assignment(
                 agreement.clusterId(),
                 self,
@@ -288,23 +290,21 @@ public final class StorageBootstrap {
                 layout.version(),
                 layout.partitions(),
                 layout.heldBy(self).stream()
-                        .map(partition -> held(partition, member.number(), agreement))
+                        .map(partition -> held(partition, member.number(), layout, members))
                         .toList(),
                 List.copyOf(handedOver),
                 newRetirements);
     }
 
     /** While the partition moves, the replicas from before are the donors: every write has to reach W of those. */
-    private static HeldPartition held(PartitionId partition, int self, Agreement agreement) {
-        Placement placement = agreement.layout().placementOf(partition);
+    private static HeldPartition held(PartitionId partition, int self, Layout layout, BitSet members) {
+        Placement placement = layout.placementOf(partition);
         List<Integer> donors = without(self, placement.current());
         return new HeldPartition(
                 partition,
                 placement.version(),
                 placement.isJoining(self),
-                without(self, placement.holders()).stream()
-                        .filter(agreement.state()::hasNumber)
-                        .toList(),
+                without(self, placement.holders()).stream().filter(members::get).toList(),
                 new HeldPartition.Donors(donors, Topology.donors(placement.current().length, donors.size())));
     }
 

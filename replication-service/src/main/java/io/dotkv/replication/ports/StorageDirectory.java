@@ -2,6 +2,7 @@ package io.dotkv.replication.ports;
 
 import io.dotkv.cluster.Member;
 import io.dotkv.storage.Storage;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,4 +16,7 @@ public interface StorageDirectory {
      * address.
      */
     Optional<Storage> storageOf(Member member);
+
+    /** Only these storages are used from now on. The others have departed or have another address. */
+    default void keepOnly(List<Storage> used) {}
 }

@@ -19,8 +19,6 @@ import java.util.stream.Collectors;
  * @param usages what the storages have answered, by node number; one that has not is taken to have enough space
  */
 record DiskCheck(SortedMap<Integer, StorageUse> usages) {
-    /** Compactions need some space beside the data. */
-    private static final double RESERVE = 1.2;
 
     /** The members whose disks have less space than the partitions need that move to them. */
     SortedSet<Integer> full(NumberedLayout layout, SortedMap<PartitionId, List<Integer>> targets) {
@@ -33,14 +31,14 @@ record DiskCheck(SortedMap<Integer, StorageUse> usages) {
         });
         return needed.entrySet().stream()
                 .filter(entry -> usages.containsKey(entry.getKey())
-                        && usages.get(entry.getKey()).freeBytes() < RESERVE * entry.getValue())
+                        && usages.get(entry.getKey()).spareBytes() < entry.getValue())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private long sizeOf(PartitionId partition) {
         return usages.values().stream()
-                .mapToLong(usage -> usage.partitions().getOrDefault(partition, 0L))
+                .mapToLong(usage -> usage.bytesOf(partition))
                 .max()
                 .orElse(0);
     }

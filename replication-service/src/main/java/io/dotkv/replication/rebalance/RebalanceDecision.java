@@ -59,7 +59,7 @@ final class RebalanceDecision {
             boolean isReady = switch (placement.phase()) {
                 case STABLE -> false;
                 case JOINING -> haveJoined(placement, answers) && areNotTooFew(partition, placement, answers);
-                case LEAVING ->
+                case LEAVING, RETURNING ->
                     isFenced(placement, answers, isAlive)
                             && isCopied(partition, placement, answers, leaving(placement));
             };
@@ -82,11 +82,8 @@ final class RebalanceDecision {
         return placement.phase() == Placement.Phase.JOINING
                 && (Arrays.stream(placement.next())
                                 .anyMatch(member -> placement.isJoining(member) && !isMember.test(member))
-                        || (hasQuorum(placement.current(), isThere) && !hasQuorum(placement.next(), isThere)));
-    }
-
-    private static boolean hasQuorum(int[] set, IntPredicate isThere) {
-        return Arrays.stream(set).filter(isThere).count() >= Consistency.QUORUM.required(set.length);
+                        || (Placement.hasMajority(placement.current(), isThere)
+                                && !Placement.hasMajority(placement.next(), isThere)));
     }
 
     private static boolean haveJoined(Placement placement, Map<Integer, PartitionClock> answers) {

@@ -4,6 +4,7 @@ import io.dotkv.cluster.Agreement;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.Health;
+import io.dotkv.cluster.admin.AwaitedMember;
 import io.dotkv.cluster.layout.NumberedLayout;
 import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.state.ClusterState;
@@ -30,8 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,11 +49,14 @@ public final class RebalanceWork {
     private static final long PATIENCE_NANOS = 2_000_000_000;
     private static final long AWAY_MILLIS = 30_000;
 
+    /** Moves that make no step are logged so often. */
+    private static final long REPORT_NANOS = 60_000_000_000L;
+
     /** So long after partitions did not fit on a disk it is tried again. */
     private static final long FULL_NANOS = 60_000_000_000L;
 
     /** Each step sends the whole layout to all members: the larger it is, the more moves go on with one step. */
-    private static final int PARTITIONS_PER_PAUSE = 1_024;
+    private static final int PARTITIONS_PER_PAUSE = 4_096;
 
     private final Cluster cluster;
     private final ReplicationPorts surroundings;
@@ -65,6 +69,8 @@ public final class RebalanceWork {
     private Map<Integer, MemberRole> roles = Map.of();
     private int replicas;
     private long changedNanos;
+    private long steppedVersion;
+    private long reportNanos;
     private @Nullable Fitting fitting;
 
     /** The dead members, each with the time since when this node has seen it so. */
@@ -115,11 +121,28 @@ public final class RebalanceWork {
         ClusterState state = known.agreement().state();
         nextNanos = nowNanos() + PAUSE_NANOS * Math.ceilDiv(state.layout().partitions(), PARTITIONS_PER_PAUSE);
         if (state.layout().isMoving()) {
+            reportWaiting(current, known.placement());
             goOn(current, known);
         } else if (!state.moves().isPaused()
                 && nowNanos() - changedNanos >= surroundings.settings().moves().afterNanos()) {
             lost(state, current.living())
                     .ifPresentOrElse(member -> replace(state, member), () -> begin(current, known));
+        }
+    }
+
+    private void reportWaiting(ClusterView current, long version) {
+        boolean isWaiting = version == steppedVersion && nowNanos() - reportNanos > 0;
+        if (isWaiting) {
+            AwaitedMember.of(current, any -> 0)
+                    .forEach(awaited -> LOG.info(
+                            "No move has advanced for a minute. {} partitions wait for {}: {}.",
+                            awaited.partitions(),
+                            awaited.node(),
+                            awaited.reason()));
+        }
+        if (isWaiting || version != steppedVersion) {
+            steppedVersion = version;
+            reportNanos = nowNanos() + REPORT_NANOS;
         }
     }
 
@@ -154,15 +177,26 @@ public final class RebalanceWork {
         if (now.equals(fitting)) {
             return;
         }
-        IntPredicate isAlive = living::get;
-        SortedMap<PartitionId, List<Integer>> targets =
-                surroundings.settings().moves().isAutomatic()
-                        ? LayoutPlan.of(state, isAlive)
-                        : LayoutPlan.ofDepartures(state, isAlive);
-        if (targets.isEmpty()) {
-            fitting = now;
-            return;
-        }
+        isBusy = true;
+        var _ = CompletableFuture.supplyAsync(
+                        () -> surroundings.settings().moves().isAutomatic()
+                                ? LayoutPlan.of(state, living::get)
+                                : LayoutPlan.ofDepartures(state, living::get),
+                        surroundings.planner())
+                .whenComplete((targets, failure) -> surroundings.scheduler().execute(() -> {
+                    isBusy = false;
+                    if (failure != null) {
+                        LOG.error("The next layout could not be computed.", failure);
+                        fitting = now;
+                    } else if (targets.isEmpty()) {
+                        fitting = now;
+                    } else {
+                        checkDisks(known, targets);
+                    }
+                }));
+    }
+
+    private void checkDisks(Topology known, SortedMap<PartitionId, List<Integer>> targets) {
         isBusy = true;
         List<ReplicaClient> storages =
                 known.all().stream().filter(ReplicaClient::isReachable).toList();
@@ -268,10 +302,7 @@ public final class RebalanceWork {
         var _ = cluster.agreeOn(state.clusterId(), change)
                 .whenComplete((done, failure) -> surroundings.scheduler().execute(() -> {
                     isBusy = false;
-                    if (failure == null) {
-                        boolean isSmall = state.layout().partitions() <= PARTITIONS_PER_PAUSE;
-                        nextNanos = isSmall ? nowNanos() : nextNanos;
-                    } else {
+                    if (failure != null) {
                         LOG.debug("That was not agreed on: {}", String.valueOf(failure.getMessage()));
                     }
                 }));

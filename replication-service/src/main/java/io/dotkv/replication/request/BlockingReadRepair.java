@@ -53,7 +53,7 @@ final class BlockingReadRepair {
 
     /**
      * Sends it to those that have answered and lack something of it. While the partition moves, these may be too few
-     * for a write: then to others, too.
+     * for a write: then to all others, too, so that none that hangs holds the read up.
      */
     List<ReadEffect> begin(@Nullable Row[] rows) {
         List<ReadEffect> effects = new ArrayList<>(rows.length);
@@ -64,11 +64,11 @@ final class BlockingReadRepair {
                 sent |= 1L << replica;
             }
         }
-        while (!holders.isReachedWith(sent) && nextSpare < candidates.count()) {
+        boolean areEnough = holders.isReachedWith(sent);
+        while (!areEnough && nextSpare < candidates.count()) {
             int spare = nextSpare++;
             if (rows[spare] == null && candidates.isReachable(spare)) {
                 send(spare, effects);
-                sent |= 1L << spare;
             }
         }
         return effects;

@@ -73,12 +73,15 @@ final class RetirementDecision {
 
     private static Optional<Target> target(Agreement agreement, int number, int below) {
         ClusterState state = agreement.state();
+        if (state.retirements().floorOf(number) >= below) {
+            return Optional.empty();
+        }
         // One that is under way is about the partitions that it was opened with, wherever the node writes since.
         Collection<PartitionId> partitions = state.retirements()
                 .of(number)
                 .<Collection<PartitionId>>map(pending -> pending.ends().keySet())
                 .orElseGet(() -> state.layout().which(placement -> placement.hasEventsOf(number)));
-        if (state.retirements().floorOf(number) >= below || partitions.isEmpty()) {
+        if (partitions.isEmpty()) {
             return Optional.empty();
         }
         Map<PartitionId, List<NodeId>> replicas = new TreeMap<>();

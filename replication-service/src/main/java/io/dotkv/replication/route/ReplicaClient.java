@@ -43,7 +43,7 @@ public final class ReplicaClient {
     private volatile boolean believedUp;
     private volatile boolean near = true;
     private volatile long closedRegistration;
-    private volatile boolean pulled;
+    private volatile long pulledUnder;
     private volatile boolean heard;
     private volatile long changedNanos;
     private volatile int lookedState;
@@ -138,18 +138,20 @@ public final class ReplicaClient {
         return heard;
     }
 
-    /** Sets whether the own storage has pulled all that it may have missed of this one. */
-    public void pulled(boolean all) {
-        pulled = all;
+    /** Sets under which layout the own storage has pulled all that it may have missed of this one; 0 if it has not. */
+    public void pulledUnder(long layout) {
+        pulledUnder = layout;
     }
 
     /**
      * Whether it may have, or take, writes that the own storage has not got and does not get by itself: it is believed
      * to be up, and one of the two does not reach the other, or it was not pulled from since they do; or something has
      * just changed.
+     *
+     * @param placement the version of the partition's placement: others may have coordinated its writes before
      */
-    boolean mayBeAhead() {
-        return state() != lookedState || (believedUp && !(heard && pulled && storage.isReachable()));
+    boolean mayBeAhead(long placement) {
+        return state() != lookedState || (believedUp && !(heard && pulledUnder >= placement && storage.isReachable()));
     }
 
     /** For how long it has been as it is. */

@@ -15,15 +15,17 @@ import io.dotkv.storage.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The formed cluster as requests use it: the layout and the clients of all storages. A new one is made for each view of
- * the cluster; requests keep the one they began with.
+ * The formed cluster as requests use it: the layout and the clients of all storages. A new one is made when either
+ * changes; requests keep the one they began with.
  *
  * <p>Immutable but for what {@link ReplicaClient} counts; any thread.
  */
@@ -32,10 +34,24 @@ public final class Topology {
     private final Partitioning partitioning;
     private final TokenCodec tokens;
     private final List<ReplicaClient> all;
-    private final ReplicaClient[][] sets;
-    private final int[] readers;
+    private final Map<NodeId, ReplicaClient> byNode;
+
+    /** By partition, each made when it is first used. Threads that race make equal ones. */
+    private final @Nullable ReplicaSet[] sets;
+
     private final List<Fallback> fallbacks;
     private volatile boolean outdated;
+
+    /** The replicas of a partition: first those that answer reads, and in both groups the own one first. */
+    private static final class ReplicaSet {
+        private final ReplicaClient[] replicas;
+        private final int readers;
+
+        private ReplicaSet(ReplicaClient[] replicas, int readers) {
+            this.replicas = replicas;
+            this.readers = readers;
+        }
+    }
 
     /**
      * A member that keeps writes for replicas on others.
@@ -53,21 +69,26 @@ public final class Topology {
         this.partitioning = new Partitioning(agreement.layout().partitions());
         this.tokens = tokens;
         this.all = ownFirst(agreement.nodes(), replicas);
-        this.sets = new ReplicaClient[partitioning.partitions()][];
-        this.readers = new int[sets.length];
+        this.byNode = new LinkedHashMap<>(replicas);
+        this.sets = new ReplicaSet[partitioning.partitions()];
         this.fallbacks = all.stream()
                 .flatMap(replica -> agreement.state().member(replica.node()).stream()
                         .filter(RegisteredMember::isFallback)
                         .map(member -> new Fallback(replica, member.fallback())))
                 .toList();
-        for (int partition = 0; partition < sets.length; partition++) {
-            PartitionId id = new PartitionId(partition);
-            List<NodeId> holders = agreement.layout().holdersOf(id);
-            readers[partition] = agreement.layout().readersOf(id).size();
-            List<ReplicaClient> set = new ArrayList<>(ownFirst(holders.subList(0, readers[partition]), replicas));
-            set.addAll(ownFirst(holders.subList(readers[partition], holders.size()), replicas));
-            sets[partition] = set.toArray(new ReplicaClient[0]);
+    }
+
+    private ReplicaSet setOf(PartitionId partition) {
+        ReplicaSet set = sets[partition.number()];
+        if (set == null) {
+            List<NodeId> holders = layout().holdersOf(partition);
+            int readers = layout().readersOf(partition).size();
+            List<ReplicaClient> replicas = ownFirst(holders.subList(0, readers), byNode);
+            replicas.addAll(ownFirst(holders.subList(readers, holders.size()), byNode));
+            set = new ReplicaSet(replicas.toArray(new ReplicaClient[0]), readers);
+            sets[partition.number()] = set;
         }
+        return set;
     }
 
     public Agreement agreement() {
@@ -106,7 +127,7 @@ public final class Topology {
 
     /** The same for a node that may have departed. */
     public Optional<ReplicaClient> find(NodeId node) {
-        return all.stream().filter(replica -> replica.node().equals(node)).findFirst();
+        return Optional.ofNullable(byNode.get(node));
     }
 
     /**
@@ -115,11 +136,11 @@ public final class Topology {
      * come last.
      */
     public ReplicaClient[] preferred(PartitionId partition) {
-        ReplicaClient[] sorted = sets[partition.number()].clone();
+        ReplicaClient[] sorted = setOf(partition).replicas.clone();
         int[] ranks = new int[sorted.length];
         int first = 0;
         for (int index = 0; index < sorted.length; index++) {
-            first = index == readers[partition.number()] ? index : first;
+            first = index == setOf(partition).readers ? index : first;
             ReplicaClient replica = sorted[index];
             int rank = replica.isOwn() ? -1 : replica.isReachable() ? replica.distance() : Integer.MAX_VALUE;
             int at = index;
@@ -146,7 +167,7 @@ public final class Topology {
             }
             case Operation.Read read -> {
                 PartitionId partition = partitionOf(read.key());
-                yield hasEnough(partition, read.levelAmong(readers[partition.number()]), false);
+                yield hasEnough(partition, read.levelAmong(setOf(partition).readers), false);
             }
             case Operation.Scan scan ->
                 IntStream.range(0, sets.length)
@@ -155,7 +176,7 @@ public final class Topology {
     }
 
     private boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
-        ReplicaClient[] set = sets[partition.number()];
+        ReplicaClient[] set = setOf(partition).replicas;
         if (!layout().placementOf(partition).isMoving() && level != Consistency.LOCAL_QUORUM) {
             // Every request asks this, and a scan for each partition: without making anything.
             return hasEnough(set, level);
@@ -166,7 +187,7 @@ public final class Topology {
     }
 
     private boolean hasEnoughWithFallbacks(PartitionId partition, Consistency level) {
-        ReplicaClient[] set = sets[partition.number()];
+        ReplicaClient[] set = setOf(partition).replicas;
         Candidates candidates = candidates(partition, set, level);
         long reachable = candidates.reachable();
         for (int replica : fallbacks(partition, set).keySet()) {
@@ -203,7 +224,7 @@ public final class Topology {
 
     /** Members that could keep writes for the unreachable replicas of a partition, and are not registered for that. */
     public List<RegisteredMember> missingFallbacks(PartitionId partition) {
-        ReplicaClient[] set = sets[partition.number()];
+        ReplicaClient[] set = setOf(partition).replicas;
         long missing =
                 Arrays.stream(set).filter(replica -> !replica.isReachable()).count()
                         - fallbacks(partition, set).size();
@@ -236,13 +257,14 @@ public final class Topology {
      * Whether one of the other replicas of a partition may have writes that the own one lacks, as far as is known here.
      */
     public boolean isAnyAhead(PartitionId partition) {
-        ReplicaClient[] set = sets[partition.number()];
+        ReplicaClient[] set = setOf(partition).replicas;
+        Placement placement = layout().placementOf(partition);
         // New replicas have coordinated no writes yet.
-        boolean areNew = layout().placementOf(partition).phase() == Placement.Phase.JOINING;
-        int count = areNew ? readers[partition.number()] : set.length;
+        boolean areNew = placement.phase() == Placement.Phase.JOINING;
+        int count = areNew ? setOf(partition).readers : set.length;
         for (int index = 0; index < count; index++) {
             ReplicaClient replica = set[index];
-            if (!replica.isOwn() && replica.mayBeAhead()) {
+            if (!replica.isOwn() && replica.mayBeAhead(placement.version())) {
                 return true;
             }
         }
@@ -270,7 +292,7 @@ public final class Topology {
                 named,
                 reachable,
                 level,
-                Candidates.all(readers[partition.number()]) & counting,
+                Candidates.all(setOf(partition).readers) & counting,
                 indexes(placement.current(), named) & counting,
                 indexes(placement.next(), named) & counting);
     }

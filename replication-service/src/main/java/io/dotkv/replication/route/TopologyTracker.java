@@ -8,6 +8,7 @@ import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.StorageDirectory;
 import io.dotkv.replication.ports.UnreachableStorage;
 import io.dotkv.storage.Storage;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,14 +39,20 @@ public final class TopologyTracker {
             return Optional.empty();
         }
         Agreement agreement = view.agreement().get();
+        boolean isSame = latest != null && latest.agreement().equals(agreement);
+        String ownZone = zoneOf(agreement, view.self());
         for (NodeId node : agreement.nodes()) {
             ReplicaClient replica = replicaOf(node, view);
-            replicas.put(node, replica);
+            isSame &= replica.equals(replicas.put(node, replica));
             replica.believe(replica.isOwn() || isUp(view.member(node)));
-            replica.near(zoneOf(agreement, node).equals(zoneOf(agreement, view.self())));
+            replica.near(zoneOf(agreement, node).equals(ownZone));
         }
-        latest = new Topology(agreement, replicas, codecOf(agreement));
-        return Optional.of(latest);
+        if (!isSame) {
+            replicas.keySet().retainAll(new LinkedHashSet<>(agreement.nodes()));
+            latest = new Topology(agreement, replicas, codecOf(agreement));
+            directory.keepOnly(latest.all().stream().map(ReplicaClient::storage).toList());
+        }
+        return Optional.ofNullable(latest);
     }
 
     private static String zoneOf(Agreement agreement, NodeId node) {

@@ -7,6 +7,8 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.replication.ports.ReplicationSettings;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PullScheduleTest {
@@ -87,5 +89,24 @@ class PullScheduleTest {
 
     private List<NodeId> begin(long nowNanos, NodeId... reachable) {
         return schedule.begin(nowNanos, Set.of(reachable)::contains);
+    }
+
+    @Test
+    void eachOfManyPeersHasItsTurnAlsoWhenAllAreDueAgainAndAgain() {
+        PullSchedule many = new PullSchedule(ReplicationSettings.DEFAULTS.pulls(), new SeededRandom(1));
+        many.peers(
+                IntStream.range(0, 400)
+                        .mapToObj(number -> new NodeId("n" + number))
+                        .toList(),
+                0);
+        Set<NodeId> pulled = new TreeSet<>();
+        for (long now = 0; now < 100; now++) {
+            many.demand(now);
+            for (NodeId node : many.begin(now, any -> true)) {
+                pulled.add(node);
+                many.ended(node, false, now);
+            }
+        }
+        assertThat(pulled).hasSize(400);
     }
 }

@@ -9,6 +9,7 @@ import io.dotkv.replication.Operation;
 import io.dotkv.replication.ReadResult;
 import io.dotkv.replication.Replication;
 import io.dotkv.replication.ReplicationAdmin;
+import io.dotkv.replication.ReplicationStatus;
 import io.dotkv.replication.ScanResult;
 import io.dotkv.replication.ScrubJob;
 import io.dotkv.replication.ScrubListener;
@@ -81,6 +82,11 @@ public final class ScriptedReplication implements Replication, ReplicationAdmin 
     @Override
     public CompletionStage<ExplainResult> explain(Key key) {
         return explanation;
+    }
+
+    @Override
+    public List<ReplicationStatus.PeerStatus> pulls() {
+        return List.of();
     }
 
     @Override

@@ -40,7 +40,8 @@ public final class SingleNode implements AutoCloseable {
             Optional.of(storage),
             member -> Optional.empty(),
             member -> {},
-            new ReplicationPorts(CLOCK, scheduler, new SeededRandom(2), ReplicationSettings.DEFAULTS, why -> {}));
+            new ReplicationPorts(
+                    CLOCK, scheduler, Runnable::run, new SeededRandom(2), ReplicationSettings.DEFAULTS, why -> {}));
     private final Served served = new Served(replication, replication.admin(), ReplicationGrpcSettings.defaults());
 
     /** A node that takes writes. */

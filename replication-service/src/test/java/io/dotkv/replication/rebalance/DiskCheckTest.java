@@ -2,6 +2,7 @@ package io.dotkv.replication.rebalance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.dotkv.cluster.layout.NumberedLayout;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.StorageUse;
@@ -21,7 +22,8 @@ class DiskCheckTest {
             new TreeMap<>(Map.of(A, List.of(2, 3), B, List.of(2, 4)));
 
     private static StorageUse usage(long free, Map<PartitionId, Long> partitions) {
-        return new StorageUse(free, new TreeMap<>(partitions));
+        return new StorageUse(
+                free, 0, new TreeMap<>(Maps.transformValues(partitions, bytes -> new StorageUse.Partition(bytes, 1))));
     }
 
     @Test

@@ -270,7 +270,7 @@ class MovingPartitionLawTest {
             if (newest().phase() == Phase.STABLE) {
                 List<Integer> target = Arrays.stream(anySet()).boxed().toList();
                 layouts.add(layout.withMoves(new TreeMap<>(Map.of(ONLY, target))));
-            } else if (newest().phase() == Phase.JOINING && random.nextInt(10) == 0) {
+            } else if (newest().canAbort() && random.nextInt(10) == 0) {
                 layouts.add(layout.withAborted(List.of(ONLY), number -> 1));
             } else {
                 advance(layout);

@@ -44,7 +44,9 @@ class RebalanceWorkTest {
             member -> Optional.of(storages.computeIfAbsent(member.node(), Answering::new)),
             ReplicationSettings.DEFAULTS.calls());
     private final RebalanceWork work = new RebalanceWork(
-            cluster, new ReplicationPorts(time, time, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
+            cluster,
+            new ReplicationPorts(
+                    time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
 
     /** A storage that knows the newest layout, and votes unless it catches up. */
     private final class Answering extends UnreachableStorage {

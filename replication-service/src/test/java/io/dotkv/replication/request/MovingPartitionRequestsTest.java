@@ -190,18 +190,20 @@ class MovingPartitionRequestsTest {
         read.start();
         read.answered(0, Outcome.done(ROW));
         assertThat(read.answered(1, Outcome.done(EMPTY)))
-                .containsExactly(new ReadEffect.Settle(1, DELTA), new ReadEffect.Settle(2, DELTA));
+                .containsExactly(
+                        new ReadEffect.Settle(1, DELTA),
+                        new ReadEffect.Settle(2, DELTA),
+                        new ReadEffect.Settle(3, DELTA));
         assertThat(read.settled(1, DONE)).isEmpty();
         assertThat(read.settled(2, DONE)).first().isEqualTo(new ReadEffect.Answer(ROW, List.of(A, B)));
     }
 
     @Test
-    void forAReplicaThatDoesNotTakeWhatAMonotonicReadReturnsANewOneIsAsked() {
+    void aMonotonicReadDoesNotWaitForAReplicaThatHangsWhenANewOneCanTakeItsPlace() {
         ReadCoordination read = read(Consistency.QUORUM, true, 0b1111);
         read.start();
         read.answered(0, Outcome.done(ROW));
-        read.answered(1, Outcome.done(ROW));
-        assertThat(read.settled(2, LOST)).containsExactly(new ReadEffect.Settle(3, DELTA));
+        assertThat(read.answered(1, Outcome.done(ROW))).contains(new ReadEffect.Settle(3, DELTA));
         assertThat(read.settled(3, DONE)).first().isEqualTo(new ReadEffect.Answer(ROW, List.of(A, B)));
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.simulation.invariant;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.ClusterView;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.FinalState;
@@ -29,6 +30,9 @@ public interface Invariant {
 
     /** The storage of a process issues dots as this actor from now on. */
     default void assumed(NodeProcess process, Actor actor, Verdict verdict) {}
+
+    /** A replica of this partition was opened, or has finished a pull. */
+    default void mayVote(PartitionId partition, Verdict verdict) {}
 
     /** It was acknowledged that a node has left for good or was removed. */
     default void departed(Cluster.Departed departed, Verdict verdict) {}

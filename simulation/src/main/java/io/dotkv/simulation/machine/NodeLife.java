@@ -55,8 +55,8 @@ final class NodeLife {
         this.context = context;
         this.endpoint = endpoint;
         this.beganNanos = context.time().monotonicNanos();
-        this.layers =
-                new NodeAssembly(new NodeAssembly.ProcessPorts(clock, endpoint.scheduler(), random::fork, failed));
+        this.layers = new NodeAssembly(new NodeAssembly.ProcessPorts(
+                clock, endpoint.scheduler(), endpoint.scheduler()::execute, random::fork, failed));
         Storage storage = layers.storage(
                 context.fittings().engine(id, mounted.engine()),
                 mounted.identities(),

@@ -2,6 +2,7 @@ package io.dotkv.simulation.machine;
 
 import io.dotkv.storage.MutationListener;
 import io.dotkv.storage.Outcome;
+import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.Storage;
@@ -59,6 +60,7 @@ final class ObservedStorage extends ForwardingStorage {
         return super.assume(mandate).whenComplete((outcome, failure) -> {
             if (process.isAlive() && outcome instanceof Outcome.Done<AssignmentAck>(AssignmentAck assumed)) {
                 assumed.actor().ifPresent(node::worksAs);
+                mandate.held().forEach(held -> context.mayVote(held.partition()));
                 context.trace()
                         .event(
                                 node.id().name(),
@@ -67,6 +69,15 @@ final class ObservedStorage extends ForwardingStorage {
                                                 .map(actor -> "actor " + actor)
                                                 .orElse("a replica without a boot")
                                         + ", without a vote in " + assumed.notVoting());
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
+        return super.absorb(message).whenComplete((outcome, failure) -> {
+            if (message instanceof PullMessage.End) {
+                context.mayVote(message.partition());
             }
         });
     }

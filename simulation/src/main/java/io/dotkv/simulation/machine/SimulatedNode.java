@@ -5,6 +5,7 @@ import io.dotkv.cluster.register.state.AcceptorId;
 import io.dotkv.cluster.register.state.DepartedMember;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
@@ -88,6 +89,18 @@ public final class SimulatedNode {
                 && storage().clocks(Set.of()).toCompletableFuture().getNow(Outcome.unknown("it takes long"))
                         instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
                 && clocks.stream().allMatch(PartitionClock::voting);
+    }
+
+    /** The durable state of its replica of a partition, if it runs and has one. */
+    public Optional<PartitionClock> clockOf(PartitionId partition) {
+        return life != null
+                        && storage()
+                                        .clocks(Set.of(partition))
+                                        .toCompletableFuture()
+                                        .getNow(Outcome.unknown("it takes long"))
+                                instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
+                ? clocks.stream().findFirst()
+                : Optional.empty();
     }
 
     /** Its data is of this instance now. */

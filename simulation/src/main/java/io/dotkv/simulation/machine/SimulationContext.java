@@ -4,6 +4,7 @@ import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.simulation.history.DepartedNodes;
@@ -51,6 +52,9 @@ public interface SimulationContext {
 
     /** A process issues dots as this actor from now on. */
     void assumed(NodeProcess process, Actor actor);
+
+    /** A replica of this partition was opened, or has finished a pull. */
+    void mayVote(PartitionId partition);
 
     /** A replica has given a write its dots. */
     void issued(SimulatedNode node, Requests.Mutate request, StampedWrite write);

@@ -2,14 +2,17 @@ package io.dotkv.simulation.scenario;
 
 import static io.dotkv.replication.Consistency.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.simulation.MoveFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.machine.FaultHooks;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -114,7 +117,18 @@ class MovingPartitionsTest {
     /** Nobody else has it, and the partition has moved away when the node comes back. */
     @Test
     void whatOnlyAnIsolatedFormerReplicaAcceptedIsHandedOver() {
-        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(3).withLateNodes(1))) {
+        writeAtAnIsolatedFormerReplica(FaultHooks.NONE);
+    }
+
+    @Test
+    void aPlantedEarlyReleaseIsFound() {
+        assertThatThrownBy(() -> writeAtAnIsolatedFormerReplica(MoveFaults.releasesEarly()))
+                .hasStackTraceContaining("AcknowledgedWritesSurvive");
+    }
+
+    private static void writeAtAnIsolatedFormerReplica(FaultHooks hooks) {
+        try (SimulatedCluster c =
+                SimulatedCluster.of(Setup.of(3).withLateNodes(1).with(hooks))) {
             fill(c, "v");
             c.node("n4").start();
             c.passUntil(() -> c.holdersOf("k0").contains("n4"));
@@ -124,6 +138,8 @@ class MovingPartitionsTest {
                     .forEach(node -> c.cut(leaving, node.name()));
             c.node(leaving).at(ONE).put("k0", "written alone");
             c.passUntil(() -> !c.holdersOf("k0").contains(leaving));
+            // Until no replica pulls from it and the write is not on its way.
+            c.pass(30 * SimulatedCluster.SECOND);
             c.heal();
             c.settle();
             c.assertEverywhere("k0", "written alone");

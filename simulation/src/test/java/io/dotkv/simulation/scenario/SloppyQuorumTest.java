@@ -2,12 +2,15 @@ package io.dotkv.simulation.scenario;
 
 import static io.dotkv.replication.Consistency.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.replication.WriteResult;
+import io.dotkv.simulation.MoveFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.StorageDescription;
 import java.util.List;
@@ -76,7 +79,17 @@ class SloppyQuorumTest {
     /** Nobody retires the actor of the lost replica while the fallback, which has a write of it, is down. */
     @Test
     void aWriteSurvivesTheOnlyReplicaThatHasTakenIt() {
-        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(9).withDataLoss())) {
+        loseTheOnlyReplica(FaultHooks.NONE, 2);
+    }
+
+    @Test
+    void plantedForgottenHintsAreFound() {
+        assertThatThrownBy(() -> loseTheOnlyReplica(MoveFaults.hintsAreForgotten(), 0))
+                .hasStackTraceContaining("AcknowledgedWritesSurvive");
+    }
+
+    private static void loseTheOnlyReplica(FaultHooks hooks, int keepers) {
+        try (SimulatedCluster c = SimulatedCluster.of(Setup.of(9).withDataLoss().with(hooks))) {
             Roles roles = Roles.of(c);
             ScriptedNode home = roles.replicas().stream()
                     .filter(node -> c.layout().heldBy(node.id()).size() == 1)
@@ -90,7 +103,7 @@ class SloppyQuorumTest {
             c.pass(SimulatedCluster.SECOND);
             List<ScriptedNode> fallbacks =
                     c.nodes().stream().filter(node -> keepsHints(c, node)).toList();
-            assertThat(fallbacks).hasSize(2);
+            assertThat(fallbacks).hasSize(keepers);
             fallbacks.forEach(ScriptedNode::kill);
             home.kill();
             home.machine().disk().lose();

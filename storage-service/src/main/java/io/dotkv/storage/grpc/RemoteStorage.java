@@ -31,6 +31,7 @@ import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.StorageStatus;
+import io.dotkv.storage.grpc.codec.UsageCodec;
 import io.dotkv.storage.grpc.exchange.ExchangeLink;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
@@ -39,6 +40,7 @@ import io.dotkv.wire.Rpc;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
 import io.grpc.Context;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -244,7 +246,7 @@ public final class RemoteStorage implements Storage {
                 settings.timeouts().call().toNanos(),
                 StorageServiceStub::getUsage,
                 GetUsageRequest.getDefaultInstance(),
-                response -> Outcome.done(HintCodec.decode(response)));
+                response -> Outcome.done(UsageCodec.decode(response)));
     }
 
     @Override
@@ -265,6 +267,11 @@ public final class RemoteStorage implements Storage {
     @Override
     public boolean isAnswering() {
         return link.isAnswering();
+    }
+
+    /** Sends heartbeats no more often than this while no call waits. */
+    public void probeWhenIdleEvery(Duration interval) {
+        link.probeWhenIdleEvery(interval);
     }
 
     /** Ends the stream; calls in flight end unknown. */

@@ -49,6 +49,7 @@ import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.StorageStatus;
 import io.dotkv.storage.grpc.codec.TimeLimits;
+import io.dotkv.storage.grpc.codec.UsageCodec;
 import io.dotkv.storage.grpc.exchange.DurableMutation;
 import io.dotkv.storage.grpc.exchange.ExchangeHandler;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
@@ -240,7 +241,7 @@ public final class StorageGrpcService extends StorageServiceGrpc.StorageServiceI
 
     @Override
     public void getUsage(GetUsageRequest request, StreamObserver<GetUsageResponse> observer) {
-        Answering.begin(observer, storage::usage, HintCodec::encode, null);
+        Answering.begin(observer, storage::usage, UsageCodec::encode, null);
     }
 
     @Override

@@ -1,28 +1,47 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.Outcome;
+import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.Requests;
+import io.dotkv.storage.StorageDescription;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Lets requests go first while a partition is copied to this storage: after each message the copy rests for a
- * millisecond for each request that came meanwhile, up to twice the time that the message took.
+ * Lets requests go first while a partition is copied to this storage: after each message of rows the copies rest for
+ * two milliseconds for each request that came since the message before, up to 19 times the time that the message took.
+ * The rests of concurrent copies add up. It also counts what is copied in both directions.
  *
  * <p>Any thread.
  */
 final class CopyGate {
-    /** A copy works for a third of the time. */
-    private static final long REST = 2;
+    /** Under full load, all copies together work for a twentieth of the time. */
+    private static final long REST = 19;
 
-    private static final long REST_NANOS_OF_REQUEST = 1_000_000;
+    private static final long REST_NANOS_OF_REQUEST = 2_000_000;
+
+    /** A pull that is silent for seconds is repeated from another donor. */
+    private static final long LONGEST_REST_NANOS = 500_000_000;
 
     private final Clock clock;
     private final Scheduler timer;
     private final LongAdder requests = new LongAdder();
+    private final LongAdder bytesIn = new LongAdder();
+    private final LongAdder partitionsIn = new LongAdder();
+    private final LongAdder bytesOut = new LongAdder();
+    private final LongAdder partitionsOut = new LongAdder();
+    private final AtomicLong requestsBefore = new AtomicLong();
+    private long freeNanos = Long.MIN_VALUE;
 
     CopyGate(Clock clock, Scheduler timer) {
         this.clock = clock;
@@ -39,20 +58,59 @@ final class CopyGate {
         return requests.sum();
     }
 
+    /** A replica without a vote has taken a message, and may vote now. */
+    void received(PullMessage message, boolean votes) {
+        bytesIn.add(message.sizeBytes());
+        partitionsIn.add(votes && message instanceof PullMessage.End ? 1 : 0);
+    }
+
+    /** The taker of a pull, with what it gets for replicas without a vote counted. */
+    Function<PullMessage, CompletionStage<?>> sending(
+            Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+        Map<PartitionId, PartitionClock> copying = new LinkedHashMap<>();
+        request.clocks().stream()
+                .filter(theirs -> !theirs.voting())
+                .forEach(theirs -> copying.put(theirs.partition(), theirs));
+        return message -> {
+            PartitionClock theirs = copying.get(message.partition());
+            if (theirs != null) {
+                bytesOut.add(message.sizeBytes());
+                boolean isAll = message instanceof PullMessage.End end
+                        && (end.full()
+                                || (end.batches() > 0 && theirs.clock().base().isEmpty()));
+                partitionsOut.add(isAll ? 1 : 0);
+            }
+            return taker.apply(message);
+        };
+    }
+
+    StorageDescription.Transfers transfers() {
+        return new StorageDescription.Transfers(bytesIn.sum(), partitionsIn.sum(), bytesOut.sum(), partitionsOut.sum());
+    }
+
     /** Absorbs a message; its outcome comes after the rest. */
     CompletionStage<Outcome<Integer>> absorb(Supplier<CompletionStage<Outcome<Integer>>> work) {
-        long before = requests.sum();
         long startNanos = clock.monotonicNanos();
         return work.get().thenCompose(outcome -> {
-            long meanwhile = requests.sum() - before;
-            if (meanwhile == 0) {
+            // Not only those during the message: clients that wait for it send none.
+            long all = requests.sum();
+            long meanwhile = all - requestsBefore.getAndSet(all);
+            if (meanwhile <= 0) {
                 return CompletableFuture.completedStage(outcome);
             }
             CompletableFuture<Outcome<Integer>> rested = new CompletableFuture<>();
             long tookNanos = clock.monotonicNanos() - startNanos;
             var _ = timer.schedule(
-                    () -> rested.complete(outcome), Math.min(REST * tookNanos, meanwhile * REST_NANOS_OF_REQUEST));
+                    () -> rested.complete(outcome),
+                    afterRest(Math.min(REST * tookNanos, meanwhile * REST_NANOS_OF_REQUEST)));
             return rested;
         });
+    }
+
+    /** In how many nanoseconds a rest ends that follows all earlier ones. */
+    private synchronized long afterRest(long restNanos) {
+        long nowNanos = clock.monotonicNanos();
+        freeNanos = Math.max(freeNanos, nowNanos) + Math.min(restNanos, LONGEST_REST_NANOS);
+        return freeNanos - nowNanos;
     }
 }

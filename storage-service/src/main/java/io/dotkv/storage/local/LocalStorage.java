@@ -29,19 +29,17 @@ import io.dotkv.storage.ports.Workers;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
-import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,8 +204,13 @@ public final class LocalStorage implements Storage {
     public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
         return answer(state -> {
             Replica replica = state.replicaOf(message.partition());
-            boolean isCopy = replica != null && !replica.reading().voting();
-            return isCopy ? copies.absorb(() -> writes.absorb(state, message)) : writes.absorb(state, message);
+            if (replica == null || replica.reading().voting()) {
+                return writes.absorb(state, message);
+            }
+            Supplier<CompletionStage<Outcome<Integer>>> work = () -> writes.absorb(state, message)
+                    .whenComplete((outcome, failure) ->
+                            copies.received(message, replica.reading().voting()));
+            return message instanceof PullMessage.Rows ? copies.absorb(work) : work.get();
         });
     }
 
@@ -224,7 +227,7 @@ public final class LocalStorage implements Storage {
     @Override
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
-        return answer(state -> snapshotReads.pull(state, request, taker));
+        return answer(state -> snapshotReads.pull(state, request, copies.sending(request, taker)));
     }
 
     @Override
@@ -269,14 +272,7 @@ public final class LocalStorage implements Storage {
 
     @Override
     public CompletionStage<Outcome<StorageUse>> usage() {
-        return answer(state -> readers.answer(() -> {
-            SortedMap<PartitionId, Long> partitions = new TreeMap<>();
-            for (Replica replica : state.held()) {
-                EngineKeys keys = new EngineKeys(replica.partition());
-                partitions.put(replica.partition(), engine.bytesWithin(keys.start(), keys.end()));
-            }
-            return Outcome.done(new StorageUse(engine.freeBytes(), partitions));
-        }));
+        return answer(state -> readers.answer(() -> Outcome.done(StorageDescriber.usage(state, engine))));
     }
 
     @Override
@@ -287,7 +283,7 @@ public final class LocalStorage implements Storage {
                 settings,
                 environment.clock().monotonicNanos(),
                 hints,
-                new StorageDescription.Load(copies.requests(), queued(), engine.freeBytes()),
+                new StorageDescription.Load(copies.requests(), queued(), engine.freeBytes(), copies.transfers()),
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));
     }
 

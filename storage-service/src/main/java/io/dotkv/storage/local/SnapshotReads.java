@@ -248,7 +248,8 @@ final class SnapshotReads {
                 if (theirs != null && !(theirs.voting() && theirs.complete().containsAll(reading.clock()))) {
                     PullAnswer.Sender sender =
                             PullAnswer.Sender.of(state.assignment().nodeNumber(), reading);
-                    answers.add(() -> new PullAnswer(each.snapshot(), sender, theirs, newId(), quarantine::note));
+                    answers.add(() -> new PullAnswer(each.snapshot(), sender, theirs, newId(), quarantine::note)
+                            .inBatchesOf(replica.settings().pullBytes()));
                 }
             });
         }

@@ -1,13 +1,19 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.PeerLag;
 import io.dotkv.storage.StorageDescription;
+import io.dotkv.storage.StorageUse;
+import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.engine.DamagedDataException;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaView;
+import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,7 +21,47 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the description of a storage. */
 final class StorageDescriber {
+    private static final long SAMPLE_BYTES = 1 << 20;
+
     private StorageDescriber() {}
+
+    static StorageUse usage(StorageState state, Engine engine) {
+        SortedMap<PartitionId, StorageUse.Partition> partitions = new TreeMap<>();
+        for (Replica replica : state.held()) {
+            EngineKeys keys = new EngineKeys(replica.partition());
+            partitions.put(
+                    replica.partition(),
+                    new StorageUse.Partition(engine.bytesWithin(keys.start(), keys.end()), replica.madeUnder()));
+        }
+        return new StorageUse(engine.freeBytes(), keysPerPartition(state, engine), partitions);
+    }
+
+    /**
+     * Keys are spread evenly. So the first rows are counted, and the rest of a large partition is judged by its size.
+     */
+    private static double keysPerPartition(StorageState state, Engine engine) {
+        double keys = 0;
+        long bytes = 0;
+        int sampled = 0;
+        for (Replica replica : state.held()) {
+            if (replica.reading().voting() && bytes < SAMPLE_BYTES) {
+                EngineKeys places = new EngineKeys(replica.partition());
+                byte[] first = places.row(Bytes.EMPTY);
+                try (Cursor rows = engine.scan(first, places.rowsEnd())) {
+                    long counted = 0;
+                    for (; bytes < SAMPLE_BYTES && rows.next(); counted++) {
+                        bytes += rows.key().length + rows.value().length;
+                    }
+                    long part = bytes < SAMPLE_BYTES ? 0 : engine.bytesWithin(first, rows.key());
+                    keys += part == 0 ? counted : (double) counted * engine.bytesWithin(first, places.rowsEnd()) / part;
+                    sampled++;
+                } catch (DamagedDataException unreadable) {
+                    // The next partition tells as much.
+                }
+            }
+        }
+        return keys / Math.max(1, sampled);
+    }
 
     static StorageDescription describe(
             @Nullable StorageState state,

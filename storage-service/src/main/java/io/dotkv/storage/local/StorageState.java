@@ -11,6 +11,7 @@ import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public final class StorageState {
     private final @Nullable Actor actor;
     private final Partitioning partitioning;
     private final @Nullable Replica[] replicas;
+    private final List<Replica> held;
     private final List<Shard> shards;
 
     /** What was found for a request. */
@@ -45,6 +47,8 @@ public final class StorageState {
 
     StorageState(Assignment assignment, @Nullable Actor actor, List<Replica> held, List<Shard> shards) {
         this.shards = shards;
+        this.held =
+                held.stream().sorted(Comparator.comparing(Replica::partition)).toList();
         this.assignment = assignment;
         this.actor = actor;
         this.partitioning = new Partitioning(assignment.partitions());
@@ -111,12 +115,6 @@ public final class StorageState {
 
     /** The held replicas, by partition. */
     public List<Replica> held() {
-        List<Replica> held = new ArrayList<>(replicas.length);
-        for (Replica replica : replicas) {
-            if (replica != null) {
-                held.add(replica);
-            }
-        }
         return held;
     }
 

@@ -66,6 +66,7 @@ final class ActorRetirement {
      * @param own who writes here; null while there is no boot
      */
     void retire(Retirements agreed, @Nullable Actor own) {
+        rows.answers().giveUpIf(covered -> RetiredActors.isOutdated(covered, partition, agreed));
         retired.learn(agreed, log.clock(), rows.writeIds().awaited());
         for (Retirement retirement : retired.ready(log.clock())) {
             List<Key> showing = rows.residuals(context -> !retirement.admits(partition, context));

@@ -12,6 +12,7 @@ import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.IdentifiedWrite;
 import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.PartitionClock.ResumePoint;
 import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.Refusal;
 import io.dotkv.storage.WriteId;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * clock. The names of events that are not in the log follow. When these events are not missing there, their names are
  * sent alone. A missing log record never means "nothing to send".
  *
+ * <p>A full answer skips the keys up to the asker's resume point if the log has all events that were missed since. The
+ * rows of these events then go first.
+ *
  * <p>A damaged row is left out and nothing is said about its key; then the answer ends without its
  * {@link PullMessage.End}, so that nobody takes it for whole.
  *
@@ -48,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time.
  */
 public final class PullAnswer {
-    private static final int BATCH_BYTES = 256 << 10;
+
     private static final int EVENTS_AT_ONCE = 4096;
 
     private final PartitionId partition;
@@ -57,7 +61,7 @@ public final class PullAnswer {
     private final Sender sender;
     private final String asker;
     private final long answer;
-    private int batchBytes = BATCH_BYTES;
+    private int batchBytes = ReplicaSettings.PULL_BYTES;
     private final TreeMap<Key, List<Dot>> missing = new TreeMap<>();
     private final Map<Dot, WriteId> names = new HashMap<>();
     private final WriteIdCursor unloggedNames;
@@ -100,12 +104,25 @@ public final class PullAnswer {
         DotSet all = withoutRetired(sender.clock().minus(asker.complete()), asker.clock());
         DotSet unlogged = all.intersect(store.pruned(view));
         this.full = all.hasFloors() || !asker.clock().containsAll(unlogged);
-        this.need = full ? all : all.minus(unlogged);
+        this.need = full ? DotSet.EMPTY : all.minus(unlogged);
         this.unloggedNames = new WriteIdCursor(view, store.keys(), full ? all : unlogged);
+        if (full) {
+            asker.resume().ifPresent(point -> resumeAt(point, asker.clock(), unlogged));
+        }
+    }
+
+    private void resumeAt(ResumePoint point, DotSet theirs, DotSet unlogged) {
+        DotSet since = sender.clock().minus(theirs.union(point.covered()));
+        if (sender.clock().base().containsAll(point.covered())
+                && !since.hasFloors()
+                && since.intersect(unlogged).isEmpty()) {
+            need = since;
+            sentUpTo = point.after();
+        }
     }
 
     /** Ends each message after so many bytes of rows. */
-    PullAnswer inBatchesOf(int bytes) {
+    public PullAnswer inBatchesOf(int bytes) {
         batchBytes = bytes;
         return this;
     }
@@ -128,7 +145,7 @@ public final class PullAnswer {
         }
         PullMessage rows = null;
         try {
-            rows = full ? null : nextEvents();
+            rows = nextEvents();
             while (rows == null && full && !rowsDone) {
                 rows = nextRange();
             }
@@ -205,6 +222,8 @@ public final class PullAnswer {
         if (found != some.size()) {
             missing.clear();
             full = true;
+            need = DotSet.EMPTY;
+            sentUpTo = Bytes.EMPTY;
         }
         return !missing.isEmpty();
     }

@@ -59,7 +59,7 @@ public final class Replica {
     private final RowWriter rows;
     private final ReplicatedWrites replicatedWrites;
     private final ReplicaMaintenance maintenance;
-    private final KeyLimits limits;
+    private final ReplicaSettings settings;
     private final Life life;
     private final ReadView readers;
     private volatile boolean abandoned;
@@ -82,13 +82,13 @@ public final class Replica {
         this.store = store;
         this.life = life;
         this.catchUp = life.catchUp();
-        this.limits = settings.keyLimits();
+        this.settings = settings;
         this.log = new EventLog(store, engine, settings.logRetention());
         this.retired = new RetiredActors(partition, store, engine);
-        FullAnswers answers = new FullAnswers();
+        FullAnswers answers = new FullAnswers(engine, store.keys());
         this.rows = new RowWriter(engine, store, log, retired, answers);
         ActorRetirement retirement = new ActorRetirement(partition, rows, retired, log);
-        PullTaker pulls = new PullTaker(rows::apply, log, catchUp, retired, answers);
+        PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine);
         this.maintenance = new ReplicaMaintenance(rows, retirement, log, catchUp);
         this.readers = new ReadView(engine, store, present());
@@ -97,6 +97,10 @@ public final class Replica {
     /** The writes that are recognised when they are tried again. */
     WriteIdTable writes() {
         return rows.writes();
+    }
+
+    public ReplicaSettings settings() {
+        return settings;
     }
 
     public PartitionId partition() {
@@ -166,11 +170,7 @@ public final class Replica {
 
     private ReplicaView present() {
         return ReplicaView.of(
-                log,
-                catchUp.isVoting(),
-                retired,
-                rows.writeIds(),
-                life.placement().known());
+                log, catchUp.isVoting(), retired, rows, life.placement().known());
     }
 
     /** The durable clock and what goes with it. Any thread. */
@@ -261,7 +261,7 @@ public final class Replica {
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
         Draft draft = update.draft(key, before.fill(rows.clock()), rows.next(own), time);
-        limits.check(before.leaves(), draft.leaves());
+        settings.keyLimits().check(before.leaves(), draft.leaves());
         StampedWrite made = join(draft.delta(), before, name);
         if (name != null) {
             // What is gone here may have been replaced by a try that this one has replaced.
@@ -282,7 +282,7 @@ public final class Replica {
 
     /** Why the key would hold too much after a put with this context; null when it would not. */
     public @Nullable String tooMuchAfterPut(Key key, DotSet context, Bytes payload) throws DamagedRowException {
-        return limits.refusalOfPut(rows.row(key).leaves(), context, payload);
+        return settings.keyLimits().refusalOfPut(rows.row(key).leaves(), context, payload);
     }
 
     /** The events that an earlier try of a write got, all applied here; none when no such try is known. */
@@ -319,7 +319,7 @@ public final class Replica {
 
     /** Whether it holds events of retired actors that it has not retired: some of them may have been discarded. */
     public boolean holdsRetiredEvents(Retirements retirements) {
-        return RetiredActors.isOutdated(reading().clock(), partition, retirements);
+        return RetiredActors.isOutdated(reading().clock().union(rows.answers().comingFloors()), partition, retirements);
     }
 
     /** Whether events are staged. */
@@ -336,6 +336,7 @@ public final class Replica {
         if (staging.isEmpty()
                 && rows.writes().isEmpty()
                 && !log.isCheckpointDue()
+                && !rows.answers().isChanged()
                 && !catchUp.isVoteChanging()
                 && !life.placement().isChanging()
                 && !retired.isChanged()) {
@@ -344,6 +345,7 @@ public final class Replica {
         mustSync = retired.isChanged() || log.raisesFloor();
         staging.addTo(batch, store.keys());
         rows.writes().addTo(batch);
+        rows.answers().addTo(batch);
         rows.writeIds().addTo(batch, store.keys());
         retired.addTo(batch, store.keys());
         log.addTo(batch, store.keys(), staging.eventCount());

@@ -46,7 +46,9 @@ public final class ReplicaMaintenance {
      * @return how many rows it looked at
      */
     public int strip(int limit) {
-        return rows.staging().isEmpty() ? rows.strip(limit) : 0;
+        // The rows of a copy are stripped once, at its end.
+        boolean isCopying = !catchUp.isVoting() && rows.answers().resumePoint().isPresent();
+        return rows.staging().isEmpty() && !isCopying ? rows.strip(limit) : 0;
     }
 
     /**

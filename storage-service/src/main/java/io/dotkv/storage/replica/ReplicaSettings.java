@@ -6,8 +6,17 @@ package io.dotkv.storage.replica;
  * @param keyLimits how large a key may become
  * @param logRetention per partition and actor: so many of the newest events stay in the log. A replica that was away
  *     for longer is brought up to date by a comparison of all its rows. Default 16,384
+ * @param pullBytes about how many bytes of rows a message of a pull has. Writes wait while one is applied. Default 64
+ *     KiB
  */
-public record ReplicaSettings(KeyLimits keyLimits, long logRetention) {
+public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
+    static final int PULL_BYTES = 64 << 10;
+
+    /** With the usual size of messages. */
+    public ReplicaSettings(KeyLimits keyLimits, long logRetention) {
+        this(keyLimits, logRetention, PULL_BYTES);
+    }
+
     public ReplicaSettings {
         if (logRetention < 0) {
             throw new IllegalArgumentException("the log keeps 0 events or more, not " + logRetention);
@@ -15,6 +24,6 @@ public record ReplicaSettings(KeyLimits keyLimits, long logRetention) {
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {
-        return new ReplicaSettings(limits, logRetention);
+        return new ReplicaSettings(limits, logRetention, pullBytes);
     }
 }

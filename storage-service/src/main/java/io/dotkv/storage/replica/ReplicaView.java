@@ -6,11 +6,12 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.PartitionClock;
-import io.dotkv.storage.replica.retry.WriteIds;
+import io.dotkv.storage.PartitionClock.ResumePoint;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A consistent view for readers: a clock and its rows. While a batch is being written, the rows that it changes are
@@ -24,6 +25,7 @@ import java.util.Map;
  * @param retired the promises about retired actors, all durable
  * @param unnamed the events whose names are not known here and may be known elsewhere
  * @param placement the placement number, durable: no request made under an older one is served
+ * @param resume where an interrupted full answer can continue
  */
 public record ReplicaView(
         DotSet clock,
@@ -33,36 +35,50 @@ public record ReplicaView(
         Map<Key, Row> overwriting,
         List<Retirement> retired,
         DotSet unnamed,
-        long placement) {
+        long placement,
+        Optional<ResumePoint> resume) {
     /** What a replica that holds nothing shows. */
     static final ReplicaView NOTHING =
-            new ReplicaView(DotSet.EMPTY, false, 0, Map.of(), Map.of(), List.of(), DotSet.EMPTY, 0);
+            new ReplicaView(DotSet.EMPTY, false, 0, Map.of(), Map.of(), List.of(), DotSet.EMPTY, 0, Optional.empty());
 
     /** What there is while no batch is being written. */
-    static ReplicaView of(EventLog log, boolean voting, RetiredActors retired, WriteIds writeIds, long placement) {
+    static ReplicaView of(EventLog log, boolean voting, RetiredActors retired, RowWriter rows, long placement) {
         return new ReplicaView(
-                log.clock(), voting, log.size(), Map.of(), Map.of(), retired.all(), writeIds.unknown(), placement);
+                log.clock(),
+                voting,
+                log.size(),
+                Map.of(),
+                Map.of(),
+                retired.all(),
+                rows.writeIds().unknown(),
+                placement,
+                rows.answers().resumePoint());
     }
 
     /** What others are told of the replica with this name. */
     PartitionClock partitionClock(PartitionId partition, String name) {
+        // A copy leaves up to one gap for each row. The resume point says more in a few bytes.
+        DotSet told = voting || resume.isEmpty()
+                ? clock
+                : clock.minus(resume.get().covered()).union(clock.base());
         return new PartitionClock(
                 partition,
-                clock,
+                told,
                 name,
                 voting,
                 retired.stream().map(PartitionClock.Promise::of).toList(),
                 unnamed,
-                placement);
+                placement,
+                resume);
     }
 
     /** The same of a replica that takes no part in reads. */
     ReplicaView withoutVote() {
-        return new ReplicaView(clock, false, logRecords, rows, overwriting, retired, unnamed, placement);
+        return new ReplicaView(clock, false, logRecords, rows, overwriting, retired, unnamed, placement, resume);
     }
 
     /** The same while a batch is being written. */
     ReplicaView during(Map<Key, Row> before, Map<Key, Row> coming) {
-        return new ReplicaView(clock, voting, logRecords, before, coming, retired, unnamed, placement);
+        return new ReplicaView(clock, voting, logRecords, before, coming, retired, unnamed, placement, resume);
     }
 }

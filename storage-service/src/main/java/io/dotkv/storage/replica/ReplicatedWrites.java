@@ -64,23 +64,10 @@ public final class ReplicatedWrites {
         }
         rows.writeIds().begin(delta, name);
         try {
-            int news = rows.apply(delta);
-            if (name != null && news >= 0 && isPut(delta)) {
-                Dot dot = delta.events().getFirst();
-                rows.writes().replaced(name, dot.actor(), delta.context());
-            }
-            return news;
+            return rows.apply(delta);
         } finally {
             rows.writeIds().end();
         }
-    }
-
-    /** Whether a delta has replaced what its context says and nothing else. */
-    private static boolean isPut(Delta delta) {
-        return delta.events().size() == 1
-                && delta.leaves().size() == 1
-                && delta.leaves().getFirst().path().isEmpty()
-                && delta.leaves().getFirst().dot().equals(delta.events().getFirst());
     }
 
     /**

@@ -11,6 +11,7 @@ import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.WriteId;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.replica.pull.FullAnswers;
+import io.dotkv.storage.replica.pull.PullTaker;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.retry.WriteIds;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -19,8 +20,11 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.ResidualSweep;
 import io.dotkv.storage.replica.store.RetiredActors;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Joins deltas into the rows and the clock of a replica, staged for its next batch. All changes of a replica pass here:
@@ -28,7 +32,7 @@ import java.util.function.Predicate;
  *
  * <p>One thread.
  */
-final class RowWriter {
+final class RowWriter implements PullTaker.Applier {
     private final Engine engine;
     private final PartitionStore store;
     private final EventLog log;
@@ -41,6 +45,15 @@ final class RowWriter {
     private final WriteIdTable writes;
     private final WriteIds writeIds;
     private long issuedBefore;
+    private @Nullable OpenRange range;
+
+    /**
+     * The range of a full answer that is being joined. Its events enter the clock together: rows come in order of key,
+     * so the clock has up to one gap for each row, and each change of it copies all gaps.
+     *
+     * @param present the keys that had a row before
+     */
+    private record OpenRange(Set<Key> present, Set<Dot> events) {}
 
     /** @param answers the full answers to pulls that are under way, which cover more than clock and rows say */
     RowWriter(Engine engine, PartitionStore store, EventLog log, RetiredActors retired, FullAnswers answers) {
@@ -58,6 +71,10 @@ final class RowWriter {
     /** The clock as of the last staged change. */
     DotSet clock() {
         return log.clock();
+    }
+
+    FullAnswers answers() {
+        return answers;
     }
 
     Staging staging() {
@@ -106,19 +123,48 @@ final class RowWriter {
      * @return the number of events that were new; -1 when one of them is of a retired actor and is not taken any more:
      *     then nothing is staged
      */
-    int apply(Delta delta) throws DamagedRowException {
+    @Override
+    public int apply(Delta delta) throws DamagedRowException {
         if (!admits(delta)) {
             return -1;
         }
         int before = staging.eventCount();
-        if (overwritesUnread(delta)) {
+        if (range != null) {
+            join(delta, range.present.contains(delta.key()) ? row(delta.key()) : Row.EMPTY);
+        } else if (overwritesUnread(delta)) {
             enterClock(delta);
             writes.unsettle(delta.key());
             staging.overwrite(delta.key(), new Row(delta.leaves(), delta.context()).strip(clock()));
         } else {
             join(delta, row(delta.key()));
         }
+        notePuts(delta);
         return staging.eventCount() - before;
+    }
+
+    /**
+     * A put has replaced at most what the delta that brings it covers, also if that is a whole row. With this, any
+     * replica can settle a retry, also when the node that accepted it holds the partition no longer.
+     */
+    private void notePuts(Delta delta) {
+        for (Leaf leaf : delta.leaves()) {
+            WriteId name = leaf.path().isEmpty() ? writeIds.nameOf(leaf.dot()) : null;
+            if (name != null) {
+                writes.replaced(name, leaf.dot().actor(), delta.context());
+            }
+        }
+    }
+
+    @Override
+    public void inRange(Set<Key> present, Runnable work) {
+        Set<Dot> events = new LinkedHashSet<>();
+        range = new OpenRange(present, events);
+        try {
+            work.run();
+        } finally {
+            range = null;
+            log.takeAll(events);
+        }
     }
 
     /** Whether none of the events of a delta that are new here is of a retired actor. */
@@ -145,8 +191,16 @@ final class RowWriter {
      */
     Row join(Delta delta, Row before) {
         // What is covered is judged by the clock as it was before the delta's own events enter it.
-        DotSet cover = before.context().union(clock()).union(answers.covered(delta.key()));
+        DotSet cover = before.context().union(clock());
         Row joined = before.join(delta.leaves(), delta.context(), cover);
+        DotSet copied = answers.covered(delta.key());
+        if (!copied.isEmpty()) {
+            // The row keeps why a leaf is dead: the event that replaced it may be discarded before the copy ends.
+            Row fewer = before.join(delta.leaves(), delta.context(), cover.union(copied));
+            joined = fewer.leaves().size() == joined.leaves().size()
+                    ? joined
+                    : new Row(fewer.leaves(), fewer.context().union(copied));
+        }
         enterClock(delta);
         Row after = joined.strip(clock());
         noteResets(delta.key(), before, after);
@@ -234,7 +288,7 @@ final class RowWriter {
     }
 
     private void take(Dot dot, Key key) {
-        boolean isNew = log.take(dot);
+        boolean isNew = range == null ? log.take(dot) : !clock().contains(dot) && range.events.add(dot);
         WriteId called = writeIds.nameOf(dot);
         if (isNew) {
             recent.event(dot, key);

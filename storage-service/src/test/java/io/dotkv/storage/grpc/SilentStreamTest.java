@@ -260,7 +260,7 @@ class SilentStreamTest {
     private void sweepFor(ExchangeSession session, long millis) {
         for (long past = 0; past < millis; past += 50) {
             both.time.runFor(50 * MILLI);
-            session.sweep(both.in(0));
+            session.sweep(both.in(0), 0);
         }
     }
 

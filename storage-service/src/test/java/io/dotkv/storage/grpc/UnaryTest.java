@@ -150,7 +150,7 @@ class UnaryTest {
                         new PeerLag(3, 0, 0, 0, OptionalLong.empty(), OptionalLong.of(8_000_000))),
                 new StorageDescription.Siblings(5, 3, 2),
                 new StorageDescription.Hints(new TreeMap<>(Map.of(4, 17L)), 2_000),
-                new StorageDescription.Load(77_000, 12, 9_000_000_000L),
+                new StorageDescription.Load(77_000, 12, 9_000_000_000L, new StorageDescription.Transfers(1, 2, 3, 4)),
                 new StorageDescription.Health(2, 7, 5, true, "a sentence"));
         both.storage.description = Outcome.done(description);
         assertThat(both.remote.describe()).isCompletedWithValue(Outcome.done(description));
@@ -175,8 +175,8 @@ class UnaryTest {
         assertThat(both.storage.others.remove()).isEqualTo(next);
 
         for (long free : new long[] {Long.MAX_VALUE, 0, 1_000_000}) {
-            both.storage.usage =
-                    Outcome.done(new StorageUse(free, new TreeMap<>(Map.of(new PartitionId(6), 1_234_567L))));
+            both.storage.usage = Outcome.done(new StorageUse(
+                    free, 2.5, new TreeMap<>(Map.of(new PartitionId(6), new StorageUse.Partition(1_234_567L, 9)))));
             assertThat(both.remote.usage()).isCompletedWithValue(both.storage.usage);
         }
     }

@@ -32,7 +32,9 @@ class CopyGateTest {
     @Test
     void aCopyRestsWhileThereAreRequests() {
         assertThat(millis(0)).isEqualTo(10);
-        assertThat(millis(5)).isEqualTo(15);
-        assertThat(millis(500)).isEqualTo(30);
+        assertThat(millis(5)).isEqualTo(20);
+        assertThat(millis(500)).isEqualTo(200);
+        IntStream.range(0, 500).forEach(each -> pace.request());
+        assertThat(millis(0)).as("with requests during the rest").isEqualTo(200);
     }
 }

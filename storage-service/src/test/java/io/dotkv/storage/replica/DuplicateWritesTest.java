@@ -299,6 +299,17 @@ class DuplicateWritesTest {
     }
 
     @Test
+    void aTryThatItsNodeLostGoesByAReplicaThatPulledIt() {
+        beside(ann);
+        ben.pull(ann);
+        ann.restartEmpty();
+        beside(cyd);
+        cyd.put("k", "newer");
+        converge();
+        assertThat(ann.values("k")).containsExactly("newer");
+    }
+
+    @Test
     void ofThreeTriesTwoGoWhenTheThirdWasReplacedByAnotherWrite() {
         Delta first = beside(ann);
         Delta second = beside(ben);

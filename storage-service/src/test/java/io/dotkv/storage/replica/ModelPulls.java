@@ -122,7 +122,8 @@ final class ModelPulls {
                 theirs.voting(),
                 theirs.promises(),
                 theirs.unnamed(),
-                theirs.placement());
+                theirs.placement(),
+                theirs.resume());
         List<PullMessage> messages = new ArrayList<>(asked.answer(taken));
         PullMessage.End end = (PullMessage.End) messages.getLast();
         switch (fault) {

@@ -72,7 +72,7 @@ public final class Peer {
     }
 
     /** Whether each batch is synced; so at first. */
-    Peer syncing(boolean each) {
+    public Peer syncing(boolean each) {
         syncs = each;
         return this;
     }

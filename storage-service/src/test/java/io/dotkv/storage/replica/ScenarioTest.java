@@ -192,7 +192,7 @@ class ScenarioTest {
     }
 
     @Test
-    void theClockOfALongAnswerIsTakenOnlyWhenEveryPartOfItArrivedInThisLife() {
+    void theClockOfALongAnswerIsTakenOnlyWhenEveryPartOfItIsThere() {
         ann.put("gone", "only the clock tells");
         ann.delete("gone");
         for (int number = 0; number < 10; number++) {
@@ -204,15 +204,16 @@ class ScenarioTest {
         lossy.remove(4);
         lossy.forEach(cyd::absorb);
         assertThat(cyd.clock().containsAll(ann.clock())).isFalse();
-        List<PullMessage> first = ann.answer(cyd.asking());
-        List<PullMessage> second = ann.answer(cyd.asking());
-        first.subList(0, 9).forEach(cyd::absorb);
-        cyd.restart();
-        first.subList(9, first.size()).forEach(cyd::absorb);
-        second.subList(0, 5).forEach(cyd::absorb);
+        List<PullMessage> first = ann.answer(new Peer(3).asking());
+        List<PullMessage> second = ann.answer(new Peer(3).asking());
+        cyd.syncing(false);
+        first.subList(0, 5).forEach(cyd::absorb);
+        cyd.losePower(0);
         first.subList(5, first.size()).forEach(cyd::absorb);
+        second.subList(0, 1).forEach(cyd::absorb);
+        first.subList(2, first.size()).forEach(cyd::absorb);
         assertThat(cyd.clock().containsAll(ann.clock())).isFalse();
-        second.subList(5, second.size()).forEach(cyd::absorb);
+        second.subList(1, second.size()).forEach(cyd::absorb);
         assertThat(cyd.clock()).isEqualTo(ann.clock());
         heal("apples");
     }

@@ -30,7 +30,7 @@ final class LayoutFormat {
     private static final int MAX_LOG_PARTITIONS = 16;
 
     /** By number in the encoding. */
-    private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.JOINING, Phase.LEAVING);
+    private static final List<Phase> PHASES = List.of(Phase.STABLE, Phase.JOINING, Phase.LEAVING, Phase.RETURNING);
 
     private static final int PHASE_SHIFT = 4;
     private static final int HAS_FORMER = 64;
@@ -83,9 +83,7 @@ final class LayoutFormat {
     private static Placement readPlacement(ByteReader reader) throws MalformedException {
         int header = reader.readByte();
         int phase = header >> PHASE_SHIFT & 3;
-        if (phase >= PHASES.size()) {
-            throw new MalformedException("a placement cannot begin with the byte " + header);
-        }
+
         long version = (header & HAS_VERSION) == 0 ? 1 : reader.readVarint();
         int[] current = readNumbers(reader, header & (1 << PHASE_SHIFT) - 1);
         int[] next = phase == 0 ? current : readNumbers(reader, reader.readSize(Formation.MAX_REPLICAS));

@@ -20,6 +20,7 @@ import static io.dotkv.cluster.register.format.RegisterFields.writeStart;
 import static io.dotkv.cluster.register.format.RegisterFields.writeText;
 
 import io.dotkv.cluster.layout.NumberedLayout;
+import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.paxos.Accepted;
 import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import io.dotkv.cluster.register.state.Acceptors;
@@ -38,6 +39,7 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,7 +62,8 @@ import java.util.function.BiConsumer;
  *           varint floors, per floor: varint number, varint boot; varint retirements, per retirement: varint number, varint below, 8 bytes attempt,
  *           varint layout version, byte committed, varint ends, per end: varint partition, dot set,
  *           varint replicas wanted, varint roles, per role that is not the usual one: varint number, text zone, varint capacity, byte leaving,
- *           byte moves paused, varint bytes per second, varint fallbacks, per fallback: varint number, varint since
+ *           byte moves paused, varint bytes per second, varint fallbacks, per fallback: varint number, varint since,
+ *           varint configured roles, per one that differs from the role of its member: as above
  * acceptors varint count, per acceptor: text name, id instance
  * ballot    varint round, 8 bytes life
  * start     varint number, 8 bytes life
@@ -69,11 +72,14 @@ import java.util.function.BiConsumer;
  * </pre>
  */
 public final class RegisterFormat {
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
 
     /**
      * Without the last line of the body. States that need no more are still written so, for nodes that know no other.
      */
+    private static final int NO_CONFIGURED_ROLES = 3;
+
+    /** Also without the line before. */
     private static final int NO_MOVE_SETTINGS = 2;
 
     /** The version of states in which partitions did not move: also without the line before. */
@@ -117,7 +123,18 @@ public final class RegisterFormat {
     }
 
     private static int versionOf(ClusterState state) {
-        return state.moves().equals(MoveSettings.USUAL) && !state.hasFallbacks() ? NO_MOVE_SETTINGS : VERSION;
+        if (!configured(state).isEmpty() || isReturning(state.layout())) {
+            return VERSION;
+        }
+        return state.moves().equals(MoveSettings.USUAL) && !state.hasFallbacks()
+                ? NO_MOVE_SETTINGS
+                : NO_CONFIGURED_ROLES;
+    }
+
+    private static boolean isReturning(NumberedLayout layout) {
+        return layout.isMoving()
+                && !layout.which(placement -> placement.phase() == Placement.Phase.RETURNING)
+                        .isEmpty();
     }
 
     private static <T> byte[] encode(int version, int size, T value, BiConsumer<ByteWriter, T> body) {
@@ -199,11 +216,36 @@ public final class RegisterFormat {
         writeList(writer, state.retirements().pending().values(), (to, each) -> writeRetirement(to, each, layout));
         writer.writeVarint(state.layout().replicas());
         writeMap(writer, roles(state), RegisterFields::writeNumber, RegisterFormat::writeRole);
-        if (versionOf(state) == VERSION) {
+        int version = versionOf(state);
+        if (version > NO_MOVE_SETTINGS) {
             writeFlag(writer, state.moves().isPaused());
             writer.writeVarint(state.moves().bytesPerSecond());
             writeMap(writer, fallbacks(state), RegisterFields::writeNumber, ByteWriter::writeVarint);
         }
+        if (version > NO_CONFIGURED_ROLES) {
+            writeMap(writer, configured(state), RegisterFields::writeNumber, RegisterFormat::writeRole);
+        }
+    }
+
+    /** The roles in the options of members that have another one, by node number. */
+    private static SortedMap<Integer, MemberRole> configured(ClusterState state) {
+        SortedMap<Integer, MemberRole> roles = new TreeMap<>();
+        state.members().stream()
+                .filter(member ->
+                        !member.configured().leaving(member.role().leaving()).equals(member.role()))
+                .forEach(member -> roles.put(member.number(), member.configured()));
+        return roles;
+    }
+
+    private static List<RegisteredMember> readConfigured(ByteReader reader, int version, List<RegisteredMember> members)
+            throws MalformedException {
+        Map<Integer, MemberRole> roles = version > NO_CONFIGURED_ROLES
+                ? readMap(reader, RegisterFields::readNumber, RegisterFormat::readRole)
+                : new TreeMap<>();
+        return members.stream()
+                .map(member -> member.withConfigured(
+                        roles.getOrDefault(member.number(), member.role()).leaving(false)))
+                .toList();
     }
 
     /** Since when members may keep writes for others, by node number. */
@@ -249,7 +291,7 @@ public final class RegisterFormat {
                     .toList();
         }
         MoveSettings moves = MoveSettings.USUAL;
-        if (version == VERSION) {
+        if (version > NO_MOVE_SETTINGS) {
             moves = new MoveSettings(readFlag(reader), reader.readVarint());
             SortedMap<Integer, Long> fallbacks = readMap(reader, RegisterFields::readNumber, ByteReader::readVarint);
             members = members.stream()
@@ -261,7 +303,7 @@ public final class RegisterFormat {
                 clusterId,
                 clusterKey,
                 nextNumber,
-                members,
+                readConfigured(reader, version, members),
                 departures,
                 layout,
                 acceptors,
@@ -307,6 +349,7 @@ public final class RegisterFormat {
                 reader.readLong(),
                 reader.readLong(),
                 readId(reader),
+                MemberRole.USUAL,
                 MemberRole.USUAL,
                 0);
     }

@@ -2,12 +2,16 @@ package io.dotkv.cluster.register.state;
 
 import io.dotkv.kernel.NodeId;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
  * Decides the next change of the acceptors. It completes a change in progress, replaces an acceptor that lost its disk,
- * is no longer a member or is about to leave, and adds members up to {@value Acceptors#MOST} acceptors. One at a time.
+ * is no longer a member or is about to leave, and adds members up to {@value Acceptors#MOST} acceptors. It then spreads
+ * them over the zones, so that the register survives the loss of one of three zones. One at a time.
  */
 public final class AcceptorReplacement {
     private AcceptorReplacement() {}
@@ -26,8 +30,26 @@ public final class AcceptorReplacement {
                     .or(() -> Optional.of(new AcceptorChange.Drop(lost.get()))
                             .filter(drop -> state.acceptors().present().size() > 1));
         }
-        return spare.<AcceptorChange>map(AcceptorChange.Add::new)
-                .filter(add -> state.acceptors().present().size() < Acceptors.MOST);
+        List<AcceptorId> present = state.acceptors().present();
+        if (spare.isEmpty() || present.size() < Acceptors.MOST) {
+            return spare.map(AcceptorChange.Add::new);
+        }
+        boolean areAllLive = present.stream().map(AcceptorId::node).allMatch(isLive);
+        return present.reversed().stream()
+                .filter(crowded -> areAllLive
+                        && inZoneOf(state, crowded.node())
+                                > inZoneOf(state, spare.get().node()) + 1)
+                .findFirst()
+                .map(crowded -> new AcceptorChange.Replace(crowded, spare.get()));
+    }
+
+    /** The number of acceptors in the zone of a member. */
+    private static long inZoneOf(ClusterState state, NodeId node) {
+        String zone = state.member(node).orElseThrow().role().zone();
+        return state.acceptors().present().stream()
+                .flatMap(acceptor -> state.member(acceptor.node()).stream())
+                .filter(member -> member.role().zone().equals(zone))
+                .count();
     }
 
     private static boolean stays(ClusterState state, AcceptorId acceptor) {
@@ -37,13 +59,16 @@ public final class AcceptorReplacement {
                 .isPresent();
     }
 
-    /** The new life of the node that lost its disk when there is one, else the member with the lowest number. */
+    /** The new life of the node that lost its disk, else the first member of the zone with the fewest acceptors. */
     private static Optional<AcceptorId> spare(ClusterState state, Predicate<NodeId> isLive, Optional<NodeId> lost) {
+        Map<String, Long> byZone = new TreeMap<>();
         return state.members().stream()
                 .filter(member -> isLive.test(member.node()) && !state.isFreeToLeave(member))
                 .filter(member -> !state.acceptors().present().contains(member.asAcceptor()))
                 .min(Comparator.<RegisteredMember>comparingInt(
                                 member -> Optional.of(member.node()).equals(lost) ? 0 : 1)
+                        .thenComparingLong(member ->
+                                byZone.computeIfAbsent(member.role().zone(), zone -> inZoneOf(state, member.node())))
                         .thenComparingInt(RegisteredMember::number))
                 .map(RegisteredMember::asAcceptor);
     }

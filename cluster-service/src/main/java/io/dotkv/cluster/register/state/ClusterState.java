@@ -183,7 +183,7 @@ public record ClusterState(
         ClusterState without = new ClusterState(
                 version + 1, clusterId, clusterKey, nextNumber, rest, gone, layout, acceptors, retirements, moves);
         NumberedLayout left = layout.afterLoss(without.numbers()::get, without.boots(), without.ableToHold());
-        return left.equals(layout) ? without : without.with(left).at(version + 1);
+        return left.equals(layout) ? without : without.copy(version + 1, left, acceptors, committed(), moves);
     }
 
     /**
@@ -199,7 +199,15 @@ public record ClusterState(
                 .size();
     }
 
-    private BitSet numbers() {
+    /** The numbers of the members that do not leave. */
+    public BitSet staying() {
+        BitSet staying = new BitSet();
+        members.stream().filter(member -> !member.role().leaving()).forEach(member -> staying.set(member.number()));
+        return staying;
+    }
+
+    /** The numbers of all members. */
+    public BitSet numbers() {
         BitSet numbers = new BitSet();
         members.forEach(member -> numbers.set(member.number()));
         return numbers;
@@ -224,79 +232,35 @@ public record ClusterState(
         return number -> boots.getOrDefault(number, Retirement.EVERY_BOOT - 1);
     }
 
-    private ClusterState at(long newVersion) {
+    private ClusterState copy(
+            long version, NumberedLayout layout, Acceptors acceptors, Retirements retirements, MoveSettings moves) {
         return new ClusterState(
-                newVersion,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                members,
-                departures,
-                layout,
-                acceptors,
-                retirements,
-                moves);
+                version, clusterId, clusterKey, nextNumber, members, departures, layout, acceptors, retirements, moves);
     }
 
     ClusterState with(Acceptors newAcceptors) {
-        return new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                members,
-                departures,
-                layout,
-                newAcceptors,
-                retirements,
-                moves);
+        return copy(version + 1, layout, newAcceptors, retirements, moves);
     }
 
-    /** With another layout; what is not committed was promised by the replicas of this one. */
     ClusterState with(NumberedLayout newLayout) {
+        return copy(version + 1, newLayout, acceptors, committed(), moves);
+    }
+
+    /** The retirements that outlast a change of the layout: the others were promised by the replicas of this one. */
+    private Retirements committed() {
         Retirements committed = retirements;
         for (Retirement pending : retirements.pending().values()) {
             committed = pending.isCommitted() ? committed : committed.without(pending.node());
         }
-        return new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                members,
-                departures,
-                newLayout,
-                acceptors,
-                committed,
-                moves);
+        return committed;
     }
 
     ClusterState with(Retirements newRetirements) {
-        return new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                members,
-                departures,
-                layout.without(newRetirements.floors()),
-                acceptors,
-                newRetirements,
-                moves);
+        return copy(version + 1, layout.without(newRetirements.floors()), acceptors, newRetirements, moves);
     }
 
     ClusterState with(MoveSettings newMoves) {
-        return new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                members,
-                departures,
-                layout,
-                acceptors,
-                retirements,
-                newMoves);
+        return copy(version + 1, layout, acceptors, retirements, newMoves);
     }
 
     /** Whether some member may keep writes for replicas on others. */

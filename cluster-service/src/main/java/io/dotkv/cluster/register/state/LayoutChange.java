@@ -71,8 +71,7 @@ public sealed interface LayoutChange extends StateChange {
     }
 
     /**
-     * The moves of these partitions are given up: the members that held them before hold them on. Not once the new
-     * replicas answer reads.
+     * The moves of these partitions are given up: the members that held them before hold them on.
      */
     record Abort(long after, List<PartitionId> partitions) implements LayoutChange {
         public Abort {
@@ -85,7 +84,7 @@ public sealed interface LayoutChange extends StateChange {
                     state,
                     after,
                     partitions,
-                    placement -> placement.phase() == Placement.Phase.JOINING,
+                    Placement::canAbort,
                     layout -> new Outcome.Changed(state.with(layout.withAborted(partitions, state.boots())), 0));
         }
     }

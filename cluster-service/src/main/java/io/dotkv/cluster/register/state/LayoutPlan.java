@@ -35,10 +35,7 @@ public final class LayoutPlan {
      * The same for the partitions alone that a member holds which leaves or has departed. The others stay with them.
      */
     public static SortedMap<PartitionId, List<Integer>> ofDepartures(ClusterState state, IntPredicate isAlive) {
-        BitSet staying = new BitSet();
-        state.members().stream()
-                .filter(member -> !member.role().leaving())
-                .forEach(member -> staying.set(member.number()));
+        BitSet staying = state.staying();
         SortedMap<PartitionId, List<Integer>> moves = moves(state, isAlive, false);
         moves.keySet()
                 .removeIf(partition -> Arrays.stream(
@@ -77,10 +74,7 @@ public final class LayoutPlan {
                             staying,
                             replicas));
         }
-        BitSet keepers = new BitSet();
-        state.members().stream()
-                .filter(member -> !member.role().leaving())
-                .forEach(member -> keepers.set(member.number()));
+        BitSet keepers = state.staying();
         Arrays.setAll(after, partition -> filled(after[partition], before[partition], keepers, layout.replicas()));
         SortedMap<PartitionId, List<Integer>> changes = changes(before, after);
         changes.values()

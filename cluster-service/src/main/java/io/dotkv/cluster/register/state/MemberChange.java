@@ -1,6 +1,7 @@
 package io.dotkv.cluster.register.state;
 
 import io.dotkv.kernel.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -90,10 +91,38 @@ public sealed interface MemberChange extends StateChange {
         }
     }
 
-    /** A member gets another zone or capacity. Whether it leaves stays as it is. */
+    /** The options of a member name this zone and capacity. Each takes effect if it differs from the option before. */
     record SetRole(NodeId node, String instance, MemberRole role) implements MemberChange {
         public SetRole {
             role = role.leaving(false);
+        }
+
+        @Override
+        public Outcome apply(ClusterState state) {
+            return ofMember(state, node, instance, member -> {
+                MemberRole before = member.configured();
+                MemberRole changed = new MemberRole(
+                        role.zone().equals(before.zone()) ? member.role().zone() : role.zone(),
+                        role.capacity() == before.capacity() ? member.role().capacity() : role.capacity(),
+                        member.role().leaving());
+                return new Outcome.Changed(
+                        before.equals(role)
+                                ? state
+                                : state.with(member.withRole(changed).withConfigured(role)),
+                        0);
+            });
+        }
+    }
+
+    /**
+     * An operator gives a member another zone or capacity. Whether it leaves stays as it is.
+     *
+     * @param before the role that it starts from
+     */
+    record OverrideRole(NodeId node, String instance, MemberRole before, MemberRole wanted) implements MemberChange {
+        public OverrideRole {
+            before = before.leaving(false);
+            wanted = wanted.leaving(false);
         }
 
         @Override
@@ -102,7 +131,10 @@ public sealed interface MemberChange extends StateChange {
                     state,
                     node,
                     instance,
-                    member -> inRole(state, member, role.leaving(member.role().leaving())));
+                    member -> List.of(before, wanted).contains(member.role().leaving(false))
+                            ? inRole(state, member, wanted.leaving(member.role().leaving()))
+                            : new Outcome.Refused(
+                                    Refusal.STALE, "the zone or capacity of " + node + " has just changed; try again"));
         }
     }
 

@@ -31,7 +31,7 @@ public record MemberRole(String zone, int capacity, boolean leaving) {
 
     /** The same for a member that leaves, or does not any more. */
     public MemberRole leaving(boolean isLeaving) {
-        return new MemberRole(zone, capacity, isLeaving);
+        return isLeaving == leaving ? this : new MemberRole(zone, capacity, isLeaving);
     }
 
     /** Whether partitions can move to it. */

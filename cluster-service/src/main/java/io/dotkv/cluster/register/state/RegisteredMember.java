@@ -14,6 +14,7 @@ import io.dotkv.kernel.NodeId;
  *     them is not the newest of this node
  * @param storageId the id of the engine files that the boot was taken for, empty before the first
  * @param role what it is to hold of the data
+ * @param configured the zone and capacity that its options had last; the role differs if an operator has set another
  * @param fallback the version of the state since which it may keep writes for replicas on other members; 0 when it does
  *     not
  */
@@ -26,6 +27,7 @@ public record RegisteredMember(
         long formerLife,
         String storageId,
         MemberRole role,
+        MemberRole configured,
         long fallback) {
     public RegisteredMember {
         if (number < 1 || boot < 0) {
@@ -35,7 +37,7 @@ public record RegisteredMember(
 
     /** A member that has no boot yet. */
     static RegisteredMember joined(NodeId node, int number, String instance) {
-        return new RegisteredMember(node, number, instance, 0, 0, 0, "", MemberRole.USUAL, 0);
+        return new RegisteredMember(node, number, instance, 0, 0, 0, "", MemberRole.USUAL, MemberRole.USUAL, 0);
     }
 
     /** Which acceptor it can be. */
@@ -44,21 +46,36 @@ public record RegisteredMember(
     }
 
     RegisteredMember withInstance(String newInstance) {
-        return new RegisteredMember(node, number, newInstance, boot, life, formerLife, storageId, role, 0);
+        return new RegisteredMember(node, number, newInstance, boot, life, formerLife, storageId, role, configured, 0);
     }
 
     /** With so many boots left out that may have been given, and forgotten. */
     public RegisteredMember afterRecovery(int boots) {
         return new RegisteredMember(
-                node, number, instance, Math.addExact(boot, boots), life, formerLife, storageId, role, fallback);
+                node,
+                number,
+                instance,
+                Math.addExact(boot, boots),
+                life,
+                formerLife,
+                storageId,
+                role,
+                configured,
+                fallback);
     }
 
     RegisteredMember withBoot(int newBoot, long newLife, String newStorageId) {
-        return new RegisteredMember(node, number, instance, newBoot, newLife, life, newStorageId, role, fallback);
+        return new RegisteredMember(
+                node, number, instance, newBoot, newLife, life, newStorageId, role, configured, fallback);
     }
 
     public RegisteredMember withRole(MemberRole newRole) {
-        return new RegisteredMember(node, number, instance, boot, life, formerLife, storageId, newRole, fallback);
+        return new RegisteredMember(
+                node, number, instance, boot, life, formerLife, storageId, newRole, configured, fallback);
+    }
+
+    public RegisteredMember withConfigured(MemberRole options) {
+        return new RegisteredMember(node, number, instance, boot, life, formerLife, storageId, role, options, fallback);
     }
 
     /** Whether it may keep writes for replicas on other members. */
@@ -67,6 +84,6 @@ public record RegisteredMember(
     }
 
     public RegisteredMember withFallback(long since) {
-        return new RegisteredMember(node, number, instance, boot, life, formerLife, storageId, role, since);
+        return new RegisteredMember(node, number, instance, boot, life, formerLife, storageId, role, configured, since);
     }
 }

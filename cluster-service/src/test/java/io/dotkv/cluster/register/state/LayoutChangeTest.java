@@ -66,7 +66,8 @@ class LayoutChangeTest {
                 Arguments.of(move(2, MOVED, 1, 2, 3), JOINING, Refusal.BUSY, "partition 0 is JOINING"),
                 Arguments.of(advance(1, MOVED), ABCD, Refusal.BUSY, "partition 0 is STABLE"),
                 Arguments.of(abort(1, MOVED), ABCD, Refusal.BUSY, "partition 0 is STABLE"),
-                Arguments.of(abort(3, MOVED), LEAVING, Refusal.BUSY, "partition 0 is LEAVING"),
+                Arguments.of(
+                        abort(4, MOVED), after(LEAVING, abort(3, MOVED)), Refusal.BUSY, "partition 0 is RETURNING"),
                 Arguments.of(move(1, none, 1, 2, 3), ABCD, Refusal.UNFIT, "no partition 4 among 4"),
                 Arguments.of(advance(1, none), ABCD, Refusal.UNFIT, "no partition 4 among 4"),
                 Arguments.of(move(1, MOVED), ABCD, Refusal.UNFIT, "1 to 9 different members, not to []"),

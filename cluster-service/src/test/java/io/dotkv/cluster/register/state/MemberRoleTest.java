@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.dotkv.cluster.layout.LayoutMember;
+import io.dotkv.cluster.register.format.RegisterFormat;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.encoding.MalformedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,5 +47,22 @@ class MemberRoleTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new MemberRole("", capacity, false))
                 .withMessageContaining("0 to 1000000, not " + capacity);
+    }
+
+    @Test
+    void whatAnOperatorSetsStaysUntilThatOptionOfTheNodeChanges() throws MalformedException {
+        NodeId a = States.node("a");
+        ClusterState set = States.after(
+                States.formedBy("a"),
+                new MemberChange.OverrideRole(a, "a-1", MemberRole.USUAL, new MemberRole("east", 5, false)));
+        assertThat(RegisterFormat.decodeState(RegisterFormat.encode(set))).isEqualTo(set);
+        assertThat(States.after(set, new MemberChange.SetRole(a, "a-1", MemberRole.USUAL)))
+                .isEqualTo(set);
+        ClusterState restarted = States.after(set, new MemberChange.SetRole(a, "a-1", new MemberRole("", 2, false)));
+        assertThat(restarted.members().getFirst().role()).isEqualTo(new MemberRole("east", 2, false));
+        assertThat(new MemberChange.OverrideRole(a, "a-1", MemberRole.USUAL, new MemberRole("east", 5, false))
+                        .apply(restarted))
+                .as("a request that comes late")
+                .isInstanceOf(StateChange.Outcome.Refused.class);
     }
 }

@@ -121,7 +121,8 @@ class StateChangeTest {
     void aBootKeepsTheLifeAndTheStorageItWasTakenFor() {
         RegisteredMember member = after(ABC, boot("b", 0, 7)).member(node("b")).orElseThrow();
         assertThat(member)
-                .isEqualTo(new RegisteredMember(node("b"), 2, "b-1", 1, 7, 0, "storage of b", MemberRole.USUAL, 0));
+                .isEqualTo(new RegisteredMember(
+                        node("b"), 2, "b-1", 1, 7, 0, "storage of b", MemberRole.USUAL, MemberRole.USUAL, 0));
     }
 
     @Test

@@ -104,11 +104,11 @@ public final class States {
                 .toArray(Integer[]::new);
         return switch (state.layout().placementOf(partition.number()).phase()) {
             case STABLE -> move(version, partition, target);
-            case JOINING ->
+            case JOINING, LEAVING ->
                 random.nextInt(3) == 0
                         ? new LayoutChange.Abort(version, List.of(partition))
                         : new LayoutChange.Advance(version, List.of(partition));
-            case LEAVING -> new LayoutChange.Advance(version, List.of(partition));
+            case RETURNING -> new LayoutChange.Advance(version, List.of(partition));
         };
     }
 

@@ -11,6 +11,6 @@ public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new UsageException(
-                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, remove, leave or recover");
+                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, set, remove, leave or recover");
     }
 }

@@ -5,17 +5,16 @@ import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
 import io.dotkv.launcher.cli.format.Table;
-import io.dotkv.launcher.cli.move.ClusterMovesCommand;
-import io.dotkv.launcher.cli.move.MovesReport;
+import io.dotkv.launcher.cli.move.MovesStatus;
 import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.ClusterSurvey;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +60,7 @@ public final class ClusterLayoutCommand extends ConsoleCommand {
         return ExitCode.OK;
     }
 
-    private void table(Client client, GetLayoutResponse layout) {
+    private void table(Client client, GetLayoutResponse layout) throws CallFailed {
         Map<String, List<Integer>> groups = new TreeMap<>();
         for (PartitionReplicas partition : layout.getPartitionsList()) {
             groups.computeIfAbsent(String.join(" ", partition.getNodesList()), unseen -> new ArrayList<>())
@@ -74,21 +73,8 @@ public final class ClusterLayoutCommand extends ConsoleCommand {
         if (layout.getPartitionsList().stream().anyMatch(partition -> partition.getNextCount() > 0)) {
             console.out().println();
         }
-        tellMoves(console.out(), client, layout);
+        new MovesStatus(client, ClusterSurvey.of(client), layout).printTo(console.out());
         console.say("layout version " + layout.getVersion() + ", " + layout.getPartitionsCount() + " partitions.");
-    }
-
-    /** Which partitions move, and what they wait for; nothing when none does. */
-    static void tellMoves(PrintStream out, Client client, GetLayoutResponse layout) {
-        MovesReport moves = new MovesReport(layout.getPartitionsList());
-        if (moves.partitions() > 0) {
-            out.println(moves.partitions() + " of " + layout.getPartitionsCount() + " partitions move:");
-            moves.table().printTo(out);
-            out.println();
-            ClusterMovesCommand.tell(client, layout).forEach(out::println);
-            out.println();
-        }
-        ClusterMovesCommand.settings(layout).forEach(out::println);
     }
 
     private static String partitionNumbers(List<Integer> partitions) {

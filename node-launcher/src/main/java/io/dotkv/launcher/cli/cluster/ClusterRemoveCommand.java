@@ -1,5 +1,7 @@
 package io.dotkv.launcher.cli.cluster;
 
+import static io.dotkv.launcher.cli.format.UsageException.refuse;
+
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
@@ -10,6 +12,7 @@ import io.dotkv.launcher.client.Client;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
 import io.dotkv.proto.cluster.v1.RemoveMemberResponse;
+import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,8 +27,11 @@ import picocli.CommandLine.Parameters;
                     + "it under its name with an empty data folder, and it is refilled from the other nodes."
         })
 public final class ClusterRemoveCommand extends WriteCommand {
-    @Parameters(index = "0", paramLabel = "NODE", description = "The name of the node.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
+
+    @Option(names = "--zone", paramLabel = "NAME", description = "Remove all nodes of this zone. All must be dead.")
+    private String zone = "";
 
     @Option(
             names = "--force",
@@ -45,20 +51,35 @@ public final class ClusterRemoveCommand extends WriteCommand {
 
     @Override
     public Integer call() throws CallFailed {
+        refuse(node.isEmpty() == zone.isEmpty(), "give either a NODE or --zone");
         try (Client client = options.open()) {
-            RemoveMemberResponse removed = client.write(
-                    ClusterServiceGrpc.getRemoveMemberMethod(),
-                    RemoveMemberRequest.newBuilder()
-                            .setNode(node)
-                            .setForce(force)
-                            .build());
-            console.say(removed.getNode() + " (number " + removed.getNumber() + ") was removed permanently. "
-                    + (removed.getPartitions() == 0
-                            ? "It held no partitions."
-                            : "Its " + DisplayText.count(removed.getPartitions(), "partition gets", "partitions get")
-                                    + " new replicas on other nodes, if there are enough. \"dotkv cluster status\" "
-                                    + "shows the progress."));
+            if (zone.isEmpty()) {
+                say(client.write(
+                        ClusterServiceGrpc.getRemoveMemberMethod(),
+                        RemoveMemberRequest.newBuilder()
+                                .setNode(node)
+                                .setForce(force)
+                                .build()));
+            } else {
+                client.write(
+                                ClusterServiceGrpc.getRemoveZoneMethod(),
+                                RemoveZoneRequest.newBuilder()
+                                        .setZone(zone)
+                                        .setForce(force)
+                                        .build())
+                        .getRemovedList()
+                        .forEach(this::say);
+            }
         }
         return ExitCode.OK;
+    }
+
+    private void say(RemoveMemberResponse removed) {
+        console.say(removed.getNode() + " (number " + removed.getNumber() + ") was removed permanently. "
+                + (removed.getPartitions() == 0
+                        ? "It held no partitions."
+                        : "Its " + DisplayText.count(removed.getPartitions(), "partition gets", "partitions get")
+                                + " new replicas on other nodes, if there are enough. \"dotkv cluster status\" "
+                                + "shows the progress."));
     }
 }

@@ -7,10 +7,13 @@ import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
 import io.dotkv.launcher.cli.format.Table;
+import io.dotkv.launcher.cli.move.MovesStatus;
 import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.ClusterSurvey;
+import io.dotkv.launcher.client.NodeReport;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
@@ -28,6 +31,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,12 +50,19 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:the cluster meets --require",
             ExitCode.LINE_USAGE,
-            "4:unavailable: no node answers, no cluster has formed, or some partition lags a majority",
+            "4:unavailable: no node answers, no cluster has formed, or some partition lacks a majority",
             "6:refused: the endpoints belong to different clusters",
             ExitCode.LINE_INTERNAL,
             "10:with --require whole: all partitions have a majority, and some replica is missing, has no vote, or cannot be seen"
         })
 public final class ClusterStatusCommand extends ConsoleCommand {
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Option(
+            names = "--watch",
+            description = "Show the status every 2 seconds, until Ctrl-C or until no endpoint answers.")
+    private boolean watch;
+
     @Option(
             names = "--require",
             paramLabel = "WHAT",
@@ -72,48 +84,57 @@ public final class ClusterStatusCommand extends ConsoleCommand {
     @Override
     public Integer call() throws CallFailed {
         try (Client client = options.open()) {
-            ClusterSurvey survey = new ClusterSurvey(client);
-            survey.askEndpoints();
-            Collection<GetClusterResponse> views = survey.views();
-            Set<String> clusters = views.stream()
-                    .filter(view -> view.getPhase() == Phase.FORMED)
-                    .map(GetClusterResponse::getClusterId)
-                    .collect(Collectors.toSet());
-            if (clusters.size() > 1) {
-                console.say(
-                        "the endpoints belong to " + clusters.size() + " different clusters; ask about one at a time.");
-                return ExitCode.REFUSED;
+            int exitCode = report(client);
+            while (watch && exitCode != ExitCode.REFUSED) {
+                console.out().flush();
+                LockSupport.parkNanos(WATCH_NANOS);
+                exitCode = report(client);
             }
-            List<NodeReport> reports = survey.lookAtMembers();
-            if (clusters.isEmpty()) {
-                return forming(client, views.iterator().next(), reports, views);
-            }
-            GetLayoutResponse layout = client.readAt(
-                    survey.reachedInACluster(),
-                    ClusterServiceGrpc.getGetLayoutMethod(),
-                    GetLayoutRequest.getDefaultInstance());
-            return formed(client, layout, reports, views);
+            return exitCode;
         }
     }
 
-    private int forming(
-            Client client, GetClusterResponse view, List<NodeReport> reports, Collection<GetClusterResponse> views) {
+    private int report(Client client) throws CallFailed {
+        ClusterSurvey survey = new ClusterSurvey(client);
+        survey.askEndpoints();
+        Collection<GetClusterResponse> views = survey.views();
+        Set<String> clusters = views.stream()
+                .filter(view -> view.getPhase() == Phase.FORMED)
+                .map(GetClusterResponse::getClusterId)
+                .collect(Collectors.toSet());
+        if (clusters.size() > 1) {
+            console.say("the endpoints belong to " + clusters.size() + " different clusters; ask about one at a time.");
+            return ExitCode.REFUSED;
+        }
+        List<NodeReport> reports = survey.lookAtMembers();
+        if (clusters.isEmpty()) {
+            GetLayoutResponse none = GetLayoutResponse.getDefaultInstance();
+            return forming(new ClusterSnapshot(reports, views, none, new MovesStatus(client, survey, none)));
+        }
+        GetLayoutResponse layout = client.readAt(
+                survey.reachedInACluster(),
+                ClusterServiceGrpc.getGetLayoutMethod(),
+                GetLayoutRequest.getDefaultInstance());
+        return formed(new MovesStatus(client, survey, layout), layout, reports, views);
+    }
+
+    private int forming(ClusterSnapshot seen) {
+        GetClusterResponse view = seen.views().iterator().next();
         String verdict = String.format(
                 Locale.ROOT,
                 "No cluster has formed yet: %s has met %d of %d expected nodes. Start the others.",
                 view.getAnsweredBy(),
                 view.getMembersCount(),
                 view.getExpect());
-        show(
-                client,
-                new ClusterSnapshot(reports, views, GetLayoutResponse.getDefaultInstance()),
-                verdict,
-                Optional.empty());
+        show(seen, verdict, Optional.empty());
         return ExitCode.UNAVAILABLE;
     }
 
     private int formed(
-            Client client, GetLayoutResponse layout, List<NodeReport> reports, Collection<GetClusterResponse> views) {
+            MovesStatus moves,
+            GetLayoutResponse layout,
+            List<NodeReport> reports,
+            Collection<GetClusterResponse> views) {
         List<List<String>> replicaSets = layout.getPartitionsList().stream()
                 .map(partition -> List.copyOf(partition.getNodesList()))
                 .toList();
@@ -131,7 +152,7 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 .max()
                 .orElse(0);
         Availability availability = Availability.of(replicaSets, up, departed, wanted);
-        show(client, new ClusterSnapshot(members, views, layout), availability.verdict(), Optional.of(availability));
+        show(new ClusterSnapshot(members, views, layout, moves), availability.verdict(), Optional.of(availability));
         if (!availability.serves()) {
             return ExitCode.UNAVAILABLE;
         }
@@ -147,13 +168,16 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 .count();
     }
 
-    private void show(Client client, ClusterSnapshot seen, String verdict, Optional<Availability> availability) {
+    private void show(ClusterSnapshot seen, String verdict, Optional<Availability> availability) {
         NavigableMap<String, NodeLag> lags = NodeLag.of(seen.members(), seen.views());
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
             case JSON ->
                 console.out().println(Json.of((Object) ClusterStatusJson.of(seen, lags, verdict, availability)));
             case TABLE -> {
+                if (watch) {
+                    console.clearScreen();
+                }
                 table(seen, lags).printTo(console.out());
                 seen.members().forEach(this::tellDamage);
                 seen.members()
@@ -161,7 +185,7 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                                 .flatMap(storage -> hints(report.node(), storage))
                                 .ifPresent(console.out()::println));
                 console.out().println();
-                ClusterLayoutCommand.tellMoves(console.out(), client, seen.layout());
+                tellMoves(seen);
                 // A new replica lacks old writes until it has copied them.
                 if (seen.layout().getPartitionsList().stream()
                         .noneMatch(each -> each.getPhase() == MovePhase.JOINING)) {
@@ -176,6 +200,19 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 console.out().println(verdict);
             }
         }
+    }
+
+    private void tellMoves(ClusterSnapshot seen) {
+        seen.moves().printTo(console.out());
+        // A node that has lost data copies it although no partition moves.
+        seen.members().stream()
+                .filter(report -> !seen.moves().isMoving()
+                        && report.storage()
+                                        .map(DescribeResponse::getPartitionsNotVoting)
+                                        .orElse(0)
+                                > 0)
+                .flatMap(report -> seen.moves().problemsOf(report.node()))
+                .forEach(console.out()::println);
     }
 
     private static Table table(ClusterSnapshot seen, Map<String, NodeLag> lags) {

@@ -1,7 +1,8 @@
 package io.dotkv.launcher.cli.cluster;
 
 import io.dotkv.launcher.cli.format.Json;
-import io.dotkv.launcher.cli.move.MovesReport;
+import io.dotkv.launcher.cli.move.MovesStatus;
+import io.dotkv.launcher.client.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.storage.v1.DescribeResponse;
@@ -35,8 +36,7 @@ final class ClusterStatusJson {
         json.put(
                 "nodes",
                 seen.members().stream().map(report -> node(report, seen, lags)).toList());
-        json.put("moves", new MovesReport(seen.layout().getPartitionsList()).json());
-        json.put("awaited", seen.layout().getAwaitedList());
+        json.putAll(seen.moves().json());
         json.put("movesPaused", seen.layout().getMoves().getPaused());
         json.put(
                 "departed",
@@ -95,7 +95,11 @@ final class ClusterStatusJson {
      * @param views what each endpoint that answered knows of the cluster
      * @param layout the layout; empty when no cluster has formed
      */
-    record ClusterSnapshot(List<NodeReport> members, Collection<GetClusterResponse> views, GetLayoutResponse layout) {
+    record ClusterSnapshot(
+            List<NodeReport> members,
+            Collection<GetClusterResponse> views,
+            GetLayoutResponse layout,
+            MovesStatus moves) {
         /** Whether the layout places partitions on a node. */
         boolean isPlaced(String node) {
             return layout.getPartitionsList().stream()

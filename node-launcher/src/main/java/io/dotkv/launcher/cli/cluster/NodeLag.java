@@ -1,6 +1,7 @@
 package io.dotkv.launcher.cli.cluster;
 
 import io.dotkv.launcher.cli.format.DisplayText;
+import io.dotkv.launcher.client.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.storage.v1.DescribeResponse;

@@ -2,6 +2,7 @@ package io.dotkv.launcher.cli.cluster;
 
 import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
+import io.dotkv.launcher.client.NodeReport;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,6 +18,7 @@ import java.util.Optional;
  * data to a terminal by accident.
  */
 public final class Console {
+    private static final String CLEAR_SCREEN = "\033[H\033[J";
     private static final String CLEAR_LINE = "\r\033[K";
 
     private final InputStream in;
@@ -83,6 +84,14 @@ public final class Console {
     public void say(String sentence) {
         var _ = bytes.flushed();
         err.println("dotkv: " + sentence);
+    }
+
+    /** Starts a new page of answers: clears the terminal if a person looks at one. */
+    public void clearScreen() {
+        if (screen.seesAnswers()) {
+            out.flush();
+            bytes.print(CLEAR_SCREEN);
+        }
     }
 
     /** Puts a text in the place of the last line that was drawn; without a terminal nothing is drawn. */

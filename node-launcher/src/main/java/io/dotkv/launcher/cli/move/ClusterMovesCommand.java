@@ -12,15 +12,14 @@ import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.ClusterSurvey;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
 import io.dotkv.proto.cluster.v1.ControlMovesResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +37,7 @@ import picocli.CommandLine.Parameters;
             "Shows which partitions move to other nodes, and how much is copied.",
             "pause: new replicas copy no data, and no further partition starts to move.",
             "resume: moves continue.",
-            "abort: partitions stay where they are, unless their new replicas answer reads already; and moves are "
-                    + "paused."
+            "abort: partitions stay with their previous replicas, and moves are paused."
         },
         footer = "%n--output raw prints the number of partitions that move.")
 public final class ClusterMovesCommand extends WriteCommand {
@@ -147,66 +145,35 @@ public final class ClusterMovesCommand extends WriteCommand {
 
     private void say(ControlMovesResponse response) {
         if (action == Action.ABORT) {
-            console.say(DisplayText.count(
-                            response.getAborted(), "partition stays where it was", "partitions stay where they were")
-                    + ". Moves are paused; \"dotkv cluster moves resume\" starts them again.");
+            console.say(
+                    response.getAborted() == 0
+                            ? "There was no move to abort."
+                            : DisplayText.count(
+                                    response.getAborted(),
+                                    "partition stays where it was.",
+                                    "partitions stay where they were."));
         }
     }
 
-    private void show(Client client, GetLayoutResponse layout) {
-        MovesReport moves = new MovesReport(layout.getPartitionsList());
+    private void show(Client client, GetLayoutResponse layout) throws CallFailed {
+        int moving = new MovesReport(layout.getPartitionsList()).partitions();
         switch (output.form()) {
-            case RAW -> console.out().println(moves.partitions());
-            case JSON -> console.out().println(Json.of((Object) json(client, layout, moves)));
+            case RAW -> console.out().println(moving);
+            case JSON -> {
+                Map<String, Object> json = new LinkedHashMap<>();
+                json.put("partitions", moving);
+                json.putAll(new MovesStatus(client, ClusterSurvey.of(client), layout).json());
+                json.put("paused", layout.getMoves().getPaused());
+                json.put("bytesPerSecond", layout.getMoves().getBytesPerSecond());
+                console.out().println(Json.of((Object) json));
+            }
             case TABLE -> {
-                if (moves.partitions() == 0) {
+                if (moving == 0) {
                     console.out().println("No partition moves.");
-                } else {
-                    console.out()
-                            .println(moves.partitions() + " of " + layout.getPartitionsCount() + " partitions move:");
-                    moves.table().printTo(console.out());
-                    console.out().println();
-                    tell(client, layout).forEach(console.out()::println);
                 }
-                settings(layout).forEach(console.out()::println);
+                new MovesStatus(client, ClusterSurvey.of(client), layout).printTo(console.out());
             }
         }
         console.out().flush();
-    }
-
-    /** How far each node is, and what moves wait for. */
-    public static List<String> tell(Client client, GetLayoutResponse layout) {
-        List<String> lines = new ArrayList<>();
-        MoveProgress.of(layout, StorageSurvey.ask(client)).forEach(progress -> lines.add(progress.line()));
-        layout.getAwaitedList().forEach(awaited -> lines.add(MovesReport.sentence(awaited)));
-        return lines;
-    }
-
-    /** What an operator has set. */
-    public static List<String> settings(GetLayoutResponse layout) {
-        List<String> lines = new ArrayList<>();
-        if (layout.getMoves().getPaused()) {
-            lines.add("Moves are paused. \"dotkv cluster moves resume\" continues them.");
-        }
-        if (layout.getMoves().getBytesPerSecond() > 0) {
-            lines.add("Each node copies at most "
-                    + DisplayText.size(layout.getMoves().getBytesPerSecond()) + " per second.");
-        }
-        return lines;
-    }
-
-    private static Map<String, Object> json(Client client, GetLayoutResponse layout, MovesReport moves) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("partitions", moves.partitions());
-        json.put("moves", moves.json());
-        json.put(
-                "progress",
-                MoveProgress.of(layout, StorageSurvey.ask(client)).stream()
-                        .map(MoveProgress::json)
-                        .toList());
-        json.put("awaited", layout.getAwaitedList());
-        json.put("paused", layout.getMoves().getPaused());
-        json.put("bytesPerSecond", layout.getMoves().getBytesPerSecond());
-        return json;
     }
 }

@@ -7,8 +7,12 @@ import io.dotkv.launcher.cli.format.WriteCommand;
 import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.ClusterSurvey;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
+import io.dotkv.proto.cluster.v1.PlanLayoutResponse;
 import io.dotkv.proto.cluster.v1.RebalanceRequest;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +31,12 @@ public final class ClusterRebalanceCommand extends WriteCommand {
             description = "Do exactly what \"dotkv cluster plan\" has shown under this id, or nothing.")
     private String plan = "";
 
+    @Option(
+            names = "--force",
+            description =
+                    "Proceed although a disk has too little space, or the moves have to wait for nodes that are down.")
+    private boolean force;
+
     @Mixin
     private ClientOptions options = new ClientOptions();
 
@@ -37,6 +47,11 @@ public final class ClusterRebalanceCommand extends WriteCommand {
     @Override
     public Integer call() throws CallFailed {
         try (Client client = options.open()) {
+            List<String> objections = force ? List.of() : objections(client);
+            if (!objections.isEmpty()) {
+                console.say(String.join(" ", objections) + " Nothing moves; --force overrides this.");
+                return ExitCode.REFUSED;
+            }
             int partitions = client.write(
                             ClusterServiceGrpc.getRebalanceMethod(),
                             RebalanceRequest.newBuilder().setPlan(plan).build())
@@ -48,5 +63,16 @@ public final class ClusterRebalanceCommand extends WriteCommand {
                                     + ". \"dotkv cluster status\" shows the progress.");
         }
         return ExitCode.OK;
+    }
+
+    private static List<String> objections(Client client) throws CallFailed {
+        PlanLayoutResponse planned =
+                client.read(ClusterServiceGrpc.getPlanLayoutMethod(), PlanLayoutRequest.getDefaultInstance());
+        return planned.getReason().isEmpty()
+                ? CopyPlan.of(planned, StorageSurvey.ask(ClusterSurvey.of(client))).stream()
+                        .filter(copy -> !copy.fits())
+                        .map(CopyPlan::sentence)
+                        .toList()
+                : List.of(planned.getReason() + ".");
     }
 }

@@ -1,24 +1,28 @@
 package io.dotkv.launcher.cli.move;
 
+import com.google.common.base.Strings;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.proto.cluster.v1.AwaitedMember;
 import io.dotkv.proto.cluster.v1.AwaitedReason;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.MovePhase;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;
+import io.dotkv.proto.storage.v1.PartitionUsage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * How far a node has copied the partitions that move to it. Sizes are estimates, and so are the rate and the time that
  * is left.
  *
  * @param partitions how many partitions it still copies
- * @param copied how many bytes of these it has
+ * @param copied how many bytes it has of these, and of those of the same plan that it has finished
  * @param total how many bytes they have
  * @param millis for how long it has copied the first of them
  */
@@ -26,35 +30,48 @@ record MoveProgress(String node, int partitions, long copied, long total, long m
     private static final int BAR_WIDTH = 20;
     private static final long SECOND = 1000;
 
-    /** All nodes that copy partitions, in order of name. */
+    /** All nodes that copy partitions, or have finished their part of the same plan, in order of name. */
     static List<MoveProgress> of(GetLayoutResponse layout, StorageSurvey sizes) {
-        Map<String, List<Integer>> copying = new TreeMap<>();
-        for (PartitionReplicas partition : layout.getPartitionsList()) {
-            if (partition.getPhase() == MovePhase.JOINING) {
-                partition.getNextList().stream()
-                        .filter(node -> !partition.getPreviousList().contains(node))
-                        .forEach(node -> copying.computeIfAbsent(node, first -> new ArrayList<>())
-                                .add(partition.getPartition()));
-            }
-        }
+        SortedMap<String, List<PartitionReplicas>> copying = MovesReport.byReceiver(
+                layout.getPartitionsList().stream().filter(partition -> partition.getPhase() == MovePhase.JOINING));
+        Set<Long> plans = new HashSet<>();
+        copying.forEach((node, moves) ->
+                moves.forEach(move -> plans.add(sizes.at(node).replicaOf(move).getMadeUnder())));
+        plans.remove(0L);
+        long millis = layout.getAwaitedList().stream()
+                .filter(awaited -> awaited.getReason() == AwaitedReason.COPIES_DATA)
+                .mapToLong(AwaitedMember::getSinceMillis)
+                .max()
+                .orElse(0);
+        sizes.byNode().keySet().forEach(node -> copying.putIfAbsent(node, List.of()));
         List<MoveProgress> all = new ArrayList<>();
-        copying.forEach((node, partitions) -> all.add(new MoveProgress(
-                node,
-                partitions.size(),
-                partitions.stream()
-                        .mapToLong(partition -> sizes.sizeAt(node, partition))
-                        .sum(),
-                partitions.stream().mapToLong(sizes::sizeOf).sum(),
-                layout.getAwaitedList().stream()
-                        .filter(awaited ->
-                                awaited.getNode().equals(node) && awaited.getReason() == AwaitedReason.COPIES_DATA)
-                        .mapToLong(AwaitedMember::getSinceMillis)
-                        .max()
-                        .orElse(0))));
+        copying.forEach((node, moves) -> {
+            StorageSurvey.NodeSizes own = sizes.at(node);
+            long copied = own.partitions().values().stream()
+                    .filter(held -> plans.contains(held.getMadeUnder()))
+                    .mapToLong(PartitionUsage::getBytes)
+                    .sum();
+            long left = moves.stream()
+                    .mapToLong(move ->
+                            Math.max(0, sizes.sizeOf(move) - own.replicaOf(move).getBytes()))
+                    .sum();
+            if (copied > 0 || !moves.isEmpty()) {
+                all.add(new MoveProgress(node, moves.size(), copied, copied + left, millis));
+            }
+        });
         return all;
     }
 
+    /** The progress of both. */
+    MoveProgress plus(MoveProgress other) {
+        return new MoveProgress(
+                "all", partitions + other.partitions, copied + other.copied, total + other.total, millis);
+    }
+
     private int percent() {
+        if (partitions == 0) {
+            return 100;
+        }
         return total == 0 ? 0 : (int) Math.min(99, 100 * copied / total);
     }
 
@@ -63,15 +80,15 @@ record MoveProgress(String node, int partitions, long copied, long total, long m
     }
 
     /** A progress bar with the numbers. */
-    String line() {
+    String line(int nameWidth) {
         int full = BAR_WIDTH * percent() / 100;
-        String left = bytesPerSecond() < 1
+        String left = bytesPerSecond() < 1 || partitions == 0
                 ? ""
                 : ", about " + DisplayText.span((total - copied) * SECOND / bytesPerSecond()) + " left";
         return String.format(
                 Locale.ROOT,
-                "%s  [%s%s] %2d %%  %s of %s in %s, %s/s%s",
-                node,
+                "%s  [%s%s] %3d %%  %s of %s, %s joining, %s/s%s",
+                Strings.padEnd(node, nameWidth, ' '),
                 "#".repeat(full),
                 " ".repeat(BAR_WIDTH - full),
                 percent(),

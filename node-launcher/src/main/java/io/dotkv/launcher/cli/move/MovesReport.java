@@ -61,6 +61,16 @@ public final class MovesReport {
         moving.forEach(partition -> groups.merge(MoveGroup.of(partition), 1, Integer::sum));
     }
 
+    /** These moves by the nodes that get a replica, in order of name. */
+    static SortedMap<String, List<PartitionReplicas>> byReceiver(Stream<PartitionReplicas> moves) {
+        SortedMap<String, List<PartitionReplicas>> byNode = new TreeMap<>();
+        moves.forEach(move -> MoveGroup.of(move)
+                .to()
+                .forEach(node ->
+                        byNode.computeIfAbsent(node, first -> new ArrayList<>()).add(move)));
+        return byNode;
+    }
+
     /** The number of partitions that move. */
     public int partitions() {
         return partitions;

@@ -1,19 +1,14 @@
 package io.dotkv.launcher.cli.move;
 
-import io.dotkv.launcher.client.CallFailed;
-import io.dotkv.launcher.client.Client;
-import io.dotkv.launcher.client.Endpoint;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.GetClusterRequest;
-import io.dotkv.proto.cluster.v1.GetClusterResponse;
-import io.dotkv.proto.cluster.v1.Member;
+import com.google.common.collect.Maps;
+import io.dotkv.launcher.client.ClusterSurvey;
+import io.dotkv.proto.cluster.v1.Addresses;
+import io.dotkv.proto.cluster.v1.PartitionReplicas;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
 import io.dotkv.proto.storage.v1.GetUsageResponse;
 import io.dotkv.proto.storage.v1.PartitionUsage;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -22,76 +17,48 @@ import java.util.TreeMap;
  * @param byNode by the name of the node
  */
 record StorageSurvey(Map<String, NodeSizes> byNode) {
-    /**
-     * The sizes at one node.
-     *
-     * @param freeBytes what is free on its disk; empty when it uses none
-     * @param partitions about how many bytes each partition has there
-     */
-    record NodeSizes(OptionalLong freeBytes, Map<Integer, Long> partitions) {
+    /** The sizes at one node, with its partitions by number. */
+    record NodeSizes(GetUsageResponse usage, Map<Integer, PartitionUsage> partitions) {
         static NodeSizes of(GetUsageResponse usage) {
-            Map<Integer, Long> partitions = new HashMap<>();
-            for (PartitionUsage partition : usage.getPartitionsList()) {
-                partitions.put(partition.getPartition(), partition.getBytes());
-            }
-            return new NodeSizes(
-                    usage.hasFreeBytes() ? OptionalLong.of(usage.getFreeBytes()) : OptionalLong.empty(), partitions);
+            return new NodeSizes(usage, Maps.uniqueIndex(usage.getPartitionsList(), PartitionUsage::getPartition));
+        }
+
+        /** Its replica of a partition; an empty one if it has none. */
+        PartitionUsage replicaOf(PartitionReplicas move) {
+            return partitions.getOrDefault(move.getPartition(), PartitionUsage.getDefaultInstance());
         }
     }
 
-    /**
-     * Asks all endpoints, and the other members at the addresses that they have among themselves, which may mean
-     * nothing here.
-     */
-    static StorageSurvey ask(Client client) {
+    static StorageSurvey ask(ClusterSurvey cluster) {
         Map<String, NodeSizes> byNode = new TreeMap<>();
-        Map<String, String> others = new TreeMap<>();
-        for (Endpoint endpoint : client.endpoints()) {
-            try {
-                GetClusterResponse view = client.readAt(
-                        endpoint, ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance());
-                for (Member member : view.getMembersList()) {
-                    others.put(member.getNode(), member.getAddresses().getStorage());
-                }
-                byNode.put(view.getAnsweredBy(), usage(client, endpoint));
-            } catch (CallFailed unanswered) {
-                // Its sizes are not known.
-            }
-        }
-        others.forEach((node, address) -> {
-            if (!byNode.containsKey(node)) {
-                try {
-                    byNode.put(node, usage(client, Endpoint.parse(address)));
-                } catch (CallFailed | IllegalArgumentException unanswered) {
-                    // The same.
-                }
-            }
-        });
+        cluster.askMembers(
+                        Addresses::getStorage,
+                        StorageServiceGrpc.getGetUsageMethod(),
+                        GetUsageRequest.getDefaultInstance())
+                .forEach((node, usage) -> byNode.put(node, NodeSizes.of(usage)));
         return new StorageSurvey(byNode);
     }
 
-    private static NodeSizes usage(Client client, Endpoint endpoint) throws CallFailed {
-        return NodeSizes.of(
-                client.readAt(endpoint, StorageServiceGrpc.getGetUsageMethod(), GetUsageRequest.getDefaultInstance()));
+    /** The sizes at a node. One that has not answered is taken to have no data, and any space. */
+    NodeSizes at(String node) {
+        return byNode.getOrDefault(node, NodeSizes.of(GetUsageResponse.getDefaultInstance()));
     }
 
-    /** About how many bytes a partition has: as many as at the node that has the most of it. */
-    long sizeOf(int partition) {
-        return byNode.values().stream()
-                .mapToLong(sizes -> sizes.partitions().getOrDefault(partition, 0L))
+    /** About how many bytes a partition has: as many as at the previous replica that has the most of it. */
+    long sizeOf(PartitionReplicas move) {
+        return move.getPreviousList().stream()
+                .mapToLong(node -> at(node).replicaOf(move).getBytes())
                 .max()
                 .orElse(0);
     }
 
-    /** About how many bytes of a partition a node has. */
-    long sizeAt(String node, int partition) {
-        NodeSizes sizes = byNode.get(node);
-        return sizes == null ? 0 : sizes.partitions().getOrDefault(partition, 0L);
-    }
-
-    /** What is free on the disk of a node, if that is known. */
-    OptionalLong freeAt(String node) {
-        NodeSizes sizes = byNode.get(node);
-        return sizes == null ? OptionalLong.empty() : sizes.freeBytes();
+    /** About how many keys so many partitions have. */
+    long keysIn(int partitions) {
+        return Math.round(partitions
+                * byNode.values().stream()
+                        .mapToDouble(sizes -> sizes.usage.getKeysPerPartition())
+                        .filter(keys -> keys > 0)
+                        .average()
+                        .orElse(0));
     }
 }

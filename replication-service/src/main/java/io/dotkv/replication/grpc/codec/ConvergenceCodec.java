@@ -9,10 +9,14 @@ import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.ConvergeResponse;
 import io.dotkv.proto.replication.v1.Convergence;
 import io.dotkv.proto.replication.v1.ConvergingNode;
+import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.replication.ConvergenceGoal;
 import io.dotkv.replication.ConvergenceResult;
 import io.dotkv.replication.Failure;
+import io.dotkv.replication.ReplicationStatus;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Encodes convergence reports. */
 public final class ConvergenceCodec {
@@ -50,6 +54,20 @@ public final class ConvergenceCodec {
             distance.missingPartitions().ifPresent(node::setMissingPartitions);
             response.addNodes(node);
         }
+        return response.build();
+    }
+
+    public static GetPullsResponse encode(List<ReplicationStatus.PeerStatus> peers, long nowNanos) {
+        GetPullsResponse.Builder response = GetPullsResponse.newBuilder();
+        peers.forEach(peer -> response.addPeersBuilder()
+                .setNode(peer.node().name())
+                .setEvents(peer.eventsPulled())
+                .setFailures(peer.failures())
+                .setProblem(peer.trouble())
+                .setProblemMillis(
+                        peer.trouble().isEmpty()
+                                ? 0
+                                : TimeUnit.NANOSECONDS.toMillis(nowNanos - peer.troubleSinceNanos())));
         return response.build();
     }
 }

@@ -1,23 +1,19 @@
 package io.dotkv.storage.grpc.codec;
 
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.proto.storage.v1.GetUsageResponse;
 import io.dotkv.proto.storage.v1.KeepHintRequest;
 import io.dotkv.proto.storage.v1.KeptHints;
 import io.dotkv.proto.storage.v1.NextHintsRequest;
 import io.dotkv.proto.storage.v1.NextHintsResponse;
-import io.dotkv.proto.storage.v1.PartitionUsage;
 import io.dotkv.storage.HintPage;
 import io.dotkv.storage.HintPage.Hint;
 import io.dotkv.storage.Requests;
-import io.dotkv.storage.StorageUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts writes that are kept for other nodes, and the used space, to messages and back. */
+/** Converts writes that are kept for other nodes to messages and back. */
 public final class HintCodec {
     private HintCodec() {}
 
@@ -92,25 +88,5 @@ public final class HintCodec {
         SortedMap<Integer, Long> decoded = new TreeMap<>();
         kept.forEach(each -> decoded.put(each.getNodeNumber(), each.getCount()));
         return decoded;
-    }
-
-    public static GetUsageResponse encode(StorageUse usage) {
-        GetUsageResponse.Builder response = GetUsageResponse.newBuilder();
-        if (usage.freeBytes() < Long.MAX_VALUE) {
-            response.setFreeBytes(usage.freeBytes());
-        }
-        usage.partitions()
-                .forEach((partition, bytes) -> response.addPartitionsBuilder()
-                        .setPartition(partition.number())
-                        .setBytes(bytes));
-        return response.build();
-    }
-
-    public static StorageUse decode(GetUsageResponse response) throws MalformedException {
-        SortedMap<PartitionId, Long> partitions = new TreeMap<>();
-        for (PartitionUsage usage : response.getPartitionsList()) {
-            partitions.put(StorageRequestCodec.partition(usage.getPartition()), usage.getBytes());
-        }
-        return new StorageUse(response.hasFreeBytes() ? response.getFreeBytes() : Long.MAX_VALUE, partitions);
     }
 }

@@ -16,6 +16,7 @@ import io.dotkv.proto.storage.v1.PullRefusal;
 import io.dotkv.proto.storage.v1.PullRequest;
 import io.dotkv.proto.storage.v1.PullResponse;
 import io.dotkv.proto.storage.v1.PulledRows;
+import io.dotkv.proto.storage.v1.ResumePoint;
 import io.dotkv.storage.IdentifiedWrite;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.PullMessage;
@@ -71,6 +72,10 @@ public final class PullCodec {
         if (!clock.unnamed().isEmpty()) {
             message.setUnnamed(AlgebraCodec.encode(clock.unnamed()));
         }
+        clock.resume()
+                .ifPresent(point -> message.getResumeBuilder()
+                        .setAfter(AlgebraCodec.encode(point.after()))
+                        .setCovered(AlgebraCodec.encode(point.covered())));
         return message.build();
     }
 
@@ -103,7 +108,13 @@ public final class PullCodec {
                 clock.getVoting(),
                 promises(clock.getPromisesList()),
                 clock.hasUnnamed() ? AlgebraCodec.decode(clock.getUnnamed()) : DotSet.EMPTY,
-                StorageRequestCodec.placement(clock.getPlacement()));
+                StorageRequestCodec.placement(clock.getPlacement()),
+                clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty());
+    }
+
+    private static PartitionClock.ResumePoint decode(ResumePoint point) throws MalformedException {
+        return new PartitionClock.ResumePoint(
+                StorageRequestCodec.partOfKey("after", point.getAfter()), AlgebraCodec.decode(point.getCovered()));
     }
 
     private static String replicaId(String id) throws MalformedException {

@@ -14,7 +14,6 @@ import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.Assigned;
 import io.dotkv.proto.storage.v1.Covered;
 import io.dotkv.proto.storage.v1.DescribeResponse;
-import io.dotkv.proto.storage.v1.Load;
 import io.dotkv.proto.storage.v1.RefusalReason;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.PeerLag;
@@ -212,7 +211,7 @@ public final class StorageAnswerCodec {
                 .setSiblingsRefused(description.siblings().refused())
                 .addAllHints(HintCodec.encode(description.hints().kept()))
                 .setHintBytes(description.hints().bytes())
-                .setLoad(encode(description.load()))
+                .setLoad(UsageCodec.encode(description.load()))
                 .setHealth(DamageCodec.encode(description.health()))
                 .build();
     }
@@ -226,19 +225,6 @@ public final class StorageAnswerCodec {
         lag.unconfirmedNanos().ifPresent(nanos -> encoded.setUnconfirmedMillis(nanos / NANOS_PER_MILLI));
         lag.behindNanos().ifPresent(nanos -> encoded.setBehindMillis(nanos / NANOS_PER_MILLI));
         return encoded.build();
-    }
-
-    private static Load encode(StorageDescription.Load load) {
-        Load.Builder encoded = Load.newBuilder().setRequests(load.requests()).setQueued(load.queued());
-        if (load.freeBytes() < Long.MAX_VALUE) {
-            encoded.setFreeBytes(load.freeBytes());
-        }
-        return encoded.build();
-    }
-
-    private static StorageDescription.Load decode(Load load) {
-        return new StorageDescription.Load(
-                load.getRequests(), load.getQueued(), load.hasFreeBytes() ? load.getFreeBytes() : Long.MAX_VALUE);
     }
 
     private static PeerLag decode(io.dotkv.proto.storage.v1.PeerLag lag) {
@@ -273,7 +259,7 @@ public final class StorageAnswerCodec {
                 new StorageDescription.Siblings(
                         response.getConflicts(), response.getMostSiblings(), response.getSiblingsRefused()),
                 new StorageDescription.Hints(HintCodec.decode(response.getHintsList()), response.getHintBytes()),
-                decode(response.getLoad()),
+                UsageCodec.decode(response.getLoad()),
                 DamageCodec.decode(response.getHealth()));
     }
 }

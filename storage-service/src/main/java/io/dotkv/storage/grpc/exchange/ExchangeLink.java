@@ -48,6 +48,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
     private volatile @Nullable ExchangeSession session;
 
     private volatile boolean closed;
+    private volatile long idleProbeNanos;
 
     public ExchangeLink(String peer, Channel channel, ExchangePorts ports, ExchangeSettings settings) {
         this.peer = peer;
@@ -61,6 +62,11 @@ public final class ExchangeLink implements ExchangeSession.Owner {
     public void start() {
         ports.scheduler().execute(this::open);
         ports.scheduler().execute(this::sweep);
+    }
+
+    /** Sends heartbeats no more often than this while no call waits. */
+    public void probeWhenIdleEvery(Duration interval) {
+        idleProbeNanos = interval.toNanos();
     }
 
     public boolean isEstablished() {
@@ -146,14 +152,14 @@ public final class ExchangeLink implements ExchangeSession.Owner {
         long now = ports.clock().monotonicNanos();
         moveRetired(now);
         for (ExchangeSession each : List.copyOf(retired)) {
-            each.sweep(now);
+            each.sweep(now, idleProbeNanos);
             if (!each.isWaiting()) {
                 each.abort("another stream to the storage at " + peer + " has taken its place");
             }
         }
         ExchangeSession current = session;
         if (current != null) {
-            current.sweep(now);
+            current.sweep(now, idleProbeNanos);
             if (current.verdict() != SilenceDetector.Verdict.ALIVE && opening == null && !openDue) {
                 leaveConnection();
                 open();

@@ -130,9 +130,10 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
      * While it is silent nothing else is sent: what waits here may go over another stream, and when its time is over it
      * surely was not done.
      */
-    public void sweep(long nowNanos) {
+    public void sweep(long nowNanos, long idleProbeNanos) {
         boolean wasSilent = !silence.isAlive();
-        boolean goesOn = silence.look(nowNanos) == SilenceDetector.Verdict.ALIVE && wasSilent;
+        boolean goesOn =
+                silence.look(nowNanos, isWaiting() ? 0 : idleProbeNanos) == SilenceDetector.Verdict.ALIVE && wasSilent;
         long dueNanos = nowNanos - settings.timeouts().grace().toNanos();
         pending.takeIf(call -> call.deadlineNanos() - dueNanos < 0, call -> {
             call.abandon(Refusal.Reason.EXPIRED, "the storage at " + peer + " did not answer before the deadline");

@@ -79,9 +79,14 @@ public final class SilenceDetector {
         return wasSilent;
     }
 
-    /** Judges, and asks for a probe when one is due; to be called several times within {@link #DOUBT_NANOS}. */
-    Verdict look(long nowNanos) {
-        if (nowNanos - lookedNanos > GAP_NANOS) {
+    /**
+     * Judges, and asks for a probe when one is due; to be called several times within {@link #DOUBT_NANOS}.
+     *
+     * @param idleNanos how long to wait with the next probe after one was answered, if that is longer than usual
+     */
+    Verdict look(long nowNanos, long idleNanos) {
+        boolean isIdle = idleNanos > PROBE_NANOS && heardNanos - probedNanos > 0 && nowNanos - probedNanos < idleNanos;
+        if (isIdle || nowNanos - lookedNanos > GAP_NANOS) {
             silentSinceNanos = nowNanos;
         }
         lookedNanos = nowNanos;
@@ -94,7 +99,7 @@ public final class SilenceDetector {
         } else {
             verdict = silent < LOST_NANOS ? Verdict.DOUBTFUL : Verdict.LOST;
         }
-        if (nowNanos - probedNanos >= PROBE_NANOS) {
+        if (!isIdle && nowNanos - probedNanos >= PROBE_NANOS) {
             probedNanos = nowNanos;
             askForProbe();
         }

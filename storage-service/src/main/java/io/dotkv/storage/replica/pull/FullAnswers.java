@@ -3,17 +3,22 @@ package io.dotkv.storage.replica.pull;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.storage.PartitionClock.ResumePoint;
 import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.engine.View;
+import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The full answers to pulls that are in progress, with the ranges that were applied.
  *
  * <p>An answer is whole when its ranges were taken from the first key to the last in order, each in this life of the
  * process: what was applied before a crash may be lost, and the ranges of two answers must not be taken for those of
- * one.
+ * one. An answer can also begin where the {@link CopyProgress} ends.
  *
  * <p>Between a range and the end, the replica does not have the sender's clock yet, but it has the sender's state of
  * every key in the range. So a value that the sender covered and that did not come with the range is dead, though
@@ -26,33 +31,50 @@ public final class FullAnswers {
     private static final int REMEMBERED = 64;
 
     private final Map<Long, Taken> underWay = new LinkedHashMap<>();
+    private final CopyProgress progress;
+
+    public FullAnswers(View view, EngineKeys keys) {
+        this.progress = new CopyProgress(view, keys);
+    }
 
     /**
      * The ranges up to and including a key were taken, all of them when it is empty, from a sender that covered this.
      */
-    private record Taken(Optional<Bytes> upTo, DotSet covered) {
+    private record Taken(Optional<Bytes> upTo, DotSet covered, boolean isResumed) {
         boolean has(Key key) {
             return upTo.isEmpty() || key.bytes().compareTo(upTo.get()) <= 0;
         }
     }
 
-    /** A range has been joined. */
-    void tookRange(long answer, PullMessage.KeyRange range) {
+    /** A range has been joined; with the clock before and after it. */
+    void tookRange(long answer, PullMessage.KeyRange range, DotSet earlier, DotSet clock) {
         Taken before = underWay.get(answer);
-        Optional<Bytes> expected = before == null ? Optional.of(Bytes.EMPTY) : before.upTo;
-        if (!expected.equals(Optional.of(range.after()))) {
+        boolean follows = before == null
+                ? range.after().isEmpty() || progress.isContinuedBy(range, clock)
+                : before.upTo.equals(Optional.of(range.after()));
+        if (!follows) {
             return;
         }
-        underWay.put(answer, new Taken(range.upTo(), range.covered()));
+        progress.took(range, earlier, clock);
+        boolean isResumed = before == null ? !range.after().isEmpty() : before.isResumed;
+        underWay.put(answer, new Taken(range.upTo(), range.covered(), isResumed));
         if (underWay.size() > REMEMBERED) {
             underWay.remove(underWay.keySet().iterator().next());
         }
     }
 
     /** Whether every range of the answer has been taken. It is then over, one way or the other. */
-    boolean tookAll(long answer) {
-        Taken taken = underWay.remove(answer);
-        return taken != null && taken.upTo.isEmpty();
+    boolean tookAll(PullMessage.End end, DotSet clock) {
+        Taken taken = underWay.remove(end.answer());
+        // Events beyond the sender's base can be of keys that a resumed answer has skipped.
+        return taken != null
+                && taken.upTo.isEmpty()
+                && (!taken.isResumed || clock.containsAll(end.clock().minus(taken.covered)));
+    }
+
+    /** Forgets the resume point when the clock has all that it covers. */
+    void reached(DotSet clock) {
+        progress.forgetIf(clock::containsAll);
     }
 
     /**
@@ -60,16 +82,41 @@ public final class FullAnswers {
      * begins anew.
      */
     public void giveUp() {
-        underWay.clear();
+        giveUpIf(covered -> true);
+    }
+
+    /** Gives those up for whose covered events a condition holds. */
+    public void giveUpIf(Predicate<DotSet> condition) {
+        underWay.values().removeIf(taken -> condition.test(taken.covered));
+        progress.forgetIf(condition);
+    }
+
+    /** Where an interrupted answer can continue. */
+    public Optional<ResumePoint> resumePoint() {
+        return progress.point();
+    }
+
+    /** The retired actors whose floors come with the end of the copy, like their events before. Any thread. */
+    public DotSet comingFloors() {
+        return progress.floors();
+    }
+
+    /** Whether the resume point has to be written. */
+    public boolean isChanged() {
+        return progress.isChanged();
+    }
+
+    public void addTo(Engine.Batch batch) {
+        progress.addTo(batch);
     }
 
     public boolean areNone() {
-        return underWay.isEmpty();
+        return underWay.isEmpty() && progress.point().isEmpty();
     }
 
     /** What is covered for a key by the ranges that were taken, beyond what clock and row say. */
     public DotSet covered(Key key) {
-        DotSet covered = DotSet.EMPTY;
+        DotSet covered = progress.covered(key);
         for (Taken taken : underWay.values()) {
             if (taken.has(key)) {
                 covered = covered.union(taken.covered);

@@ -22,11 +22,13 @@ public final class PullTaker {
     private final RetiredActors retired;
     private final FullAnswers answers;
 
-    /**
-     * Stages a delta; the number of events that were new, or -1 when one of them is of a retired actor and not taken.
-     */
+    /** Stages deltas. */
     public interface Applier {
+        /** The number of events that were new, or -1 when one of them is of a retired actor and not taken. */
         int apply(Delta delta) throws DamagedRowException;
+
+        /** Runs work that applies at most one delta for each key of a range, in which only these keys have a row. */
+        void inRange(Set<Key> present, Runnable work);
     }
 
     public PullTaker(Applier applier, EventLog log, CatchUp catchUp, RetiredActors retired, FullAnswers answers) {
@@ -44,18 +46,24 @@ public final class PullTaker {
      * @param ownKeys the keys of the own rows in a range
      * @throws DamagedRowException when an own row is damaged; the others are staged
      */
-    public int take(PullMessage.Rows rows, Function<PullMessage.KeyRange, Collection<Key>> ownKeys)
+    public int take(PullMessage.Rows rows, Function<PullMessage.KeyRange, Set<Key>> ownKeys)
             throws DamagedRowException {
         Joining joining = new Joining();
-        rows.deltas().forEach(joining::join);
+        DotSet before = log.clock();
         if (rows.whole().isPresent()) {
             PullMessage.KeyRange range = rows.whole().get();
-            joining.joinAbsence(ownKeys.apply(range), range.covered());
+            Set<Key> present = ownKeys.apply(range);
+            applier.inRange(present, () -> {
+                rows.deltas().forEach(joining::join);
+                joining.joinAbsence(present, range.covered());
+            });
+        } else {
+            rows.deltas().forEach(joining::join);
         }
         int news = joining.finish();
         if (!joining.isRefused()) {
             // Else the answer has a gap here, and its end is not taken.
-            rows.whole().ifPresent(range -> answers.tookRange(rows.answer(), range));
+            rows.whole().ifPresent(range -> answers.tookRange(rows.answer(), range, before, log.clock()));
         }
         return news;
     }
@@ -63,8 +71,9 @@ public final class PullTaker {
     /** Takes the end of an answer; the number of events that were new. */
     public int take(PullMessage.End end) {
         // Every row was sent, so what else the sender's clock has is of keys that are gone.
-        boolean isWhole = end.full() && answers.tookAll(end.answer());
+        boolean isWhole = end.full() && answers.tookAll(end, log.clock());
         long news = isWhole && retired.admits(end.clock().minus(log.clock())) ? log.takeUnlogged(end.clock()) : 0;
+        answers.reached(log.clock());
         catchUp.ended(end, log.clock());
         return (int) Math.min(Integer.MAX_VALUE, news);
     }

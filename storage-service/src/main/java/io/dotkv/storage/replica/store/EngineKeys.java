@@ -31,6 +31,7 @@ import java.util.Optional;
  * 11 generation, name       key of a write that got the events of several tries
  * 12                        events whose names are to be found out
  * 13                        placement number under which the replica was made, and the newest that it knows
+ * 14                        how far a full answer to a pull was applied
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
@@ -50,6 +51,7 @@ public final class EngineKeys {
     private static final byte DUPLICATE = 11;
     private static final byte UNNAMED = 12;
     private static final byte PLACEMENT = 13;
+    private static final byte RESUME = 14;
     private static final byte FIRST_OF_STORAGE = (byte) 0xf0;
     private static final int LOG_BYTES = HEADER + 16;
 
@@ -186,6 +188,10 @@ public final class EngineKeys {
 
     byte[] placement() {
         return place(PLACEMENT, 0).array();
+    }
+
+    public byte[] resume() {
+        return place(RESUME, 0).array();
     }
 
     private byte[] named(byte kind, int generation, WriteId name) {

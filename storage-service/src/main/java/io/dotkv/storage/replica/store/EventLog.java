@@ -5,6 +5,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.View;
+import java.util.Collection;
 
 /**
  * The clock of a replica and its log: for each recent event, the key that it changed.
@@ -17,6 +18,9 @@ import io.dotkv.storage.engine.View;
 public final class EventLog {
     private static final int CHECKPOINT_EVENTS = 4096;
 
+    /** A clock with many gaps is written less often, so that checkpoints cost at most this for each event. */
+    private static final int CHECKPOINT_BYTES_PER_EVENT = 8;
+
     private final long retention;
     private DotSet clock;
     private DotSet pruned;
@@ -24,6 +28,7 @@ public final class EventLog {
     private DotSet leaving = DotSet.EMPTY;
     private boolean checkpointDue;
     private long sinceCheckpoint;
+    private int checkpointEvents = CHECKPOINT_EVENTS;
 
     public EventLog(PartitionStore store, View view, long retention) {
         this.retention = retention;
@@ -48,6 +53,11 @@ public final class EventLog {
         }
         clock = clock.with(dot);
         return true;
+    }
+
+    /** The same for many events, with one pass over the clock. */
+    public void takeAll(Collection<Dot> dots) {
+        clock = clock.union(DotSet.of(dots));
     }
 
     /** Takes events into the clock of which nobody here knows the key; how many were new. */
@@ -109,7 +119,7 @@ public final class EventLog {
     /** Adds a checkpoint to a batch that already has the records of so many new events, if one is due. */
     public void addTo(Engine.Batch batch, EngineKeys keys, int newEvents) {
         sinceCheckpoint += newEvents;
-        if (!checkpointDue && sinceCheckpoint < CHECKPOINT_EVENTS) {
+        if (!checkpointDue && sinceCheckpoint < checkpointEvents) {
             return;
         }
         for (Actor actor : clock.actors()) {
@@ -118,7 +128,9 @@ public final class EventLog {
         dropClosed(batch, keys);
         dropLeaving(batch, keys);
         batch.put(keys.pruned(), PartitionStore.encode(pruned));
-        batch.put(keys.clock(), PartitionStore.encode(clock));
+        byte[] encoded = PartitionStore.encode(clock);
+        batch.put(keys.clock(), encoded);
+        checkpointEvents = Math.max(CHECKPOINT_EVENTS, encoded.length / CHECKPOINT_BYTES_PER_EVENT);
         checkpointDue = false;
         sinceCheckpoint = 0;
     }

@@ -114,22 +114,24 @@ public final class PartitionStore {
 
     /** The clock: the last checkpoint and the log records above it. */
     public DotSet clock(View view) {
-        DotSet clock = dotSet(view, keys.clock());
+        DotSet checkpoint = dotSet(view, keys.clock());
+        DotSet base = checkpoint.base();
+        List<Dot> logged = new ArrayList<>();
         try (Cursor log = view.scan(keys.logsStart(), keys.logsEnd())) {
             boolean found = log.next();
             while (found) {
                 Dot dot = EngineKeys.dotOf(log.key());
                 Actor actor = dot.actor();
-                long known = baseOf(clock, actor);
+                long known = baseOf(base, actor);
                 if (dot.counter() <= known) {
                     found = log.seek(keys.log(actor, known + 1));
                 } else {
-                    clock = clock.with(dot);
+                    logged.add(dot);
                     found = log.next();
                 }
             }
         }
-        return clock;
+        return checkpoint.union(DotSet.of(logged));
     }
 
     private static long baseOf(DotSet clock, Actor actor) {

@@ -28,8 +28,23 @@ class SilenceDetectorTest {
         assertThat(lookFor(4_000, false)).isEqualTo(Verdict.LOST);
         assertThat(silence.heard(false, now)).isTrue();
         assertThat(silence.verdict()).isEqualTo(Verdict.ALIVE);
-        assertThat(silence.look(now)).isEqualTo(Verdict.ALIVE);
+        assertThat(silence.look(now, 0)).isEqualTo(Verdict.ALIVE);
         assertThat(silence.heard(false, now)).isFalse();
+    }
+
+    @Test
+    void anIdleStreamIsProbedRarelyAndJudgedAsUsualOnceACallWaits() {
+        int probes = 0;
+        for (; now < TimeUnit.SECONDS.toNanos(55); now += LOOK) {
+            assertThat(silence.look(now, TimeUnit.SECONDS.toNanos(20))).isEqualTo(Verdict.ALIVE);
+            if (silence.nextProbe() != 0) {
+                probes++;
+                silence.heard(true, now + 1);
+            }
+        }
+        assertThat(probes).isEqualTo(3);
+        assertThat(lookFor(450, false)).isEqualTo(Verdict.ALIVE);
+        assertThat(lookFor(200, false)).isEqualTo(Verdict.DOUBTFUL);
     }
 
     @Test
@@ -41,7 +56,7 @@ class SilenceDetectorTest {
     void whatThisProcessMissedItselfIsNoSilence() {
         silence.heard(true, now);
         now = TimeUnit.SECONDS.toNanos(60);
-        assertThat(silence.look(now)).isEqualTo(Verdict.ALIVE);
+        assertThat(silence.look(now, 0)).isEqualTo(Verdict.ALIVE);
         assertThat(lookFor(500, false)).isEqualTo(Verdict.ALIVE);
         assertThat(lookFor(200, false)).isEqualTo(Verdict.DOUBTFUL);
     }
@@ -51,7 +66,7 @@ class SilenceDetectorTest {
         Set<Long> probes = new TreeSet<>();
         for (int look = 0; look < 20; look++) {
             now += LOOK;
-            silence.look(now);
+            silence.look(now, 0);
             probes.add(silence.nextProbe());
             assertThat(silence.nextProbe()).isZero();
         }
@@ -65,7 +80,7 @@ class SilenceDetectorTest {
             if (isHeard) {
                 silence.heard(false, now);
             }
-            silence.look(now);
+            silence.look(now, 0);
         }
         return silence.verdict();
     }

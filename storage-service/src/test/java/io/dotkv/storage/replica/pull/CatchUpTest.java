@@ -70,7 +70,8 @@ public class CatchUpTest {
     }
 
     @Test
-    void anEndDoesNotCountWhenTheProcessHasStartedAnewSinceTheFirstRange() {
+    void anEndDoesNotCountWhenEarlierRangesWereLostWithThePower() {
+        cyd.syncing(false);
         answer.subList(0, 2).forEach(cyd::absorb);
         cyd.losePower(0);
         answer.subList(2, answer.size()).forEach(cyd::absorb);

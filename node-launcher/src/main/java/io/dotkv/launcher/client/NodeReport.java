@@ -1,4 +1,4 @@
-package io.dotkv.launcher.cli.cluster;
+package io.dotkv.launcher.client;
 
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.Health;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param storage what its storage says of itself, when it answered
  * @param nobodyListens whether its machine said that nothing listens at its address
  */
-record NodeReport(
+public record NodeReport(
         String node,
         String at,
         Optional<GetClusterResponse> own,
@@ -26,7 +26,7 @@ record NodeReport(
      * Whether the node is up. One that answered is, and one at whose address nothing listens is not. Of any other,
      * whose address may mean nothing where this program runs, the word of the nodes that did answer is taken.
      */
-    boolean isUp(Collection<GetClusterResponse> views) {
+    public boolean isUp(Collection<GetClusterResponse> views) {
         return own.isPresent() || (!nobodyListens && views.stream().allMatch(view -> healthIn(view) == Health.ALIVE));
     }
 

@@ -1,27 +1,30 @@
-package io.dotkv.launcher.cli.cluster;
+package io.dotkv.launcher.client;
 
-import io.dotkv.launcher.client.CallFailed;
-import io.dotkv.launcher.client.Client;
-import io.dotkv.launcher.client.Endpoint;
+import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.cluster.v1.Phase;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /**
  * Asks every endpoint and every member at once for its view of the cluster and the description of its storage.
@@ -29,19 +32,50 @@ import java.util.concurrent.Future;
  * <p>A member is asked where an endpoint reached it, because the address it goes by among its peers (the name of a
  * container, say) may mean nothing here; only members that no endpoint reached are looked for at that address.
  */
-final class ClusterSurvey {
+public final class ClusterSurvey {
     /** A view and where it was got. */
     private record Answer(Endpoint at, GetClusterResponse view) {}
 
     private final Client client;
     private final List<Answer> answers = new ArrayList<>();
+    private final Map<String, Member> members = new TreeMap<>();
+    private List<NodeReport> reports = List.of();
 
-    ClusterSurvey(Client client) {
+    public ClusterSurvey(Client client) {
         this.client = client;
     }
 
+    /** A survey that has asked the endpoints and looked at the members. */
+    public static ClusterSurvey of(Client client) throws CallFailed {
+        ClusterSurvey survey = new ClusterSurvey(client);
+        survey.askEndpoints();
+        survey.lookAtMembers();
+        return survey;
+    }
+
+    /** Calls a layer of each member that has answered before, all at once; the answers that came, by name. */
+    public <Q, R> SortedMap<String, R> askMembers(
+            Function<Addresses, String> layer, MethodDescriptor<Q, R> method, Q request) {
+        List<Callable<Map.Entry<String, R>>> questions = new ArrayList<>();
+        for (NodeReport report : reports) {
+            Addresses addresses =
+                    Objects.requireNonNull(members.get(report.node())).getAddresses();
+            String address =
+                    layer.apply(addresses).equals(addresses.getCluster()) ? report.at() : layer.apply(addresses);
+            if (report.own().isPresent()) {
+                questions.add(() -> Map.entry(report.node(), client.readAt(Endpoint.parse(address), method, request)));
+            }
+        }
+        SortedMap<String, R> byNode = new TreeMap<>();
+        all(questions).stream()
+                .filter(future -> future.state() == Future.State.SUCCESS)
+                .map(Future::resultNow)
+                .forEach(answer -> byNode.put(answer.getKey(), answer.getValue()));
+        return byNode;
+    }
+
     /** Asks the endpoints how they see the cluster; fails when none answers. */
-    void askEndpoints() throws CallFailed {
+    public void askEndpoints() throws CallFailed {
         List<Callable<Answer>> questions = new ArrayList<>();
         client.endpoints().forEach(endpoint -> questions.add(() -> view(endpoint)));
         CallFailed last = null;
@@ -58,12 +92,12 @@ final class ClusterSurvey {
     }
 
     /** The views got so far. */
-    Collection<GetClusterResponse> views() {
+    public Collection<GetClusterResponse> views() {
         return answers.stream().map(Answer::view).toList();
     }
 
     /** Where a node that is in a cluster was reached. */
-    Endpoint reachedInACluster() {
+    public Endpoint reachedInACluster() {
         return answers.stream()
                 .filter(answer -> answer.view.getPhase() == Phase.FORMED)
                 .findFirst()
@@ -72,16 +106,12 @@ final class ClusterSurvey {
     }
 
     /** Looks at every member that any view names, in order of name. */
-    List<NodeReport> lookAtMembers() {
-        Map<String, Member> members = new TreeMap<>();
+    public List<NodeReport> lookAtMembers() {
         views().forEach(view -> view.getMembersList().forEach(member -> members.putIfAbsent(member.getNode(), member)));
         List<Callable<NodeReport>> questions = new ArrayList<>();
         members.values().forEach(member -> questions.add(() -> look(member)));
-        List<NodeReport> sights = new ArrayList<>();
-        for (Future<NodeReport> future : all(questions)) {
-            sights.add(future.resultNow());
-        }
-        return sights;
+        reports = all(questions).stream().map(Future::resultNow).toList();
+        return reports;
     }
 
     private NodeReport look(Member member) {
@@ -98,9 +128,16 @@ final class ClusterSurvey {
                     member.getNode(), reached.at.toString(), Optional.of(reached.view), describe(storage), false);
         }
         String address = member.getAddresses().getCluster();
-        Optional<DescribeResponse> storage = describe(member.getAddresses().getStorage());
+        Optional<DescribeResponse> storage =
+                onePort ? Optional.empty() : describe(member.getAddresses().getStorage());
         try {
-            GetClusterResponse view = view(Endpoint.parse(address)).view;
+            GetClusterResponse view = member.getHealth() == Health.ALIVE
+                    ? view(Endpoint.parse(address)).view
+                    : client.readBrieflyAt(
+                            Endpoint.parse(address),
+                            ClusterServiceGrpc.getGetClusterMethod(),
+                            GetClusterRequest.getDefaultInstance());
+            storage = onePort ? describe(address) : storage;
             boolean same = view.getAnsweredBy().equals(member.getNode());
             return new NodeReport(
                     member.getNode(), address, same ? Optional.of(view) : Optional.empty(), storage, false);
