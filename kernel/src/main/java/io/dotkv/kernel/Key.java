@@ -9,6 +9,9 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     /** The most bytes a key may have. */
     public static final int MAX_BYTES = 4096;
 
+    /** Keys that begin with these bytes belong to internal rows. Clients cannot use them. */
+    public static final Bytes RESERVED = Bytes.wrap(new byte[] {(byte) 0xff, 0, 'd', 'k', 'v', 0});
+
     public Key {
         if (bytes.isEmpty() || bytes.length() > MAX_BYTES) {
             throw new IllegalArgumentException("a key has 1 to " + MAX_BYTES + " bytes, not " + bytes.length());
@@ -18,6 +21,11 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     /** The key whose UTF-8 form is the text. */
     public static Key of(String text) {
         return new Key(Bytes.utf8(text));
+    }
+
+    /** Whether the key begins with {@link #RESERVED}. */
+    public boolean isReserved() {
+        return bytes.startsWith(RESERVED);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dotkv.replication;
 
+import io.dotkv.storage.ScanRange;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.Mutation;
@@ -110,6 +111,7 @@ public sealed interface Operation {
      * @param pageSize at most so many keys, positive
      * @param maxBytes how large the answer may be
      * @param withContent whether each entry has all that is under its key, instead of its plain values
+     * @param range the bounds and the direction
      */
     record Scan(
             Bytes prefix,
@@ -118,8 +120,21 @@ public sealed interface Operation {
             Consistency level,
             int maxBytes,
             boolean withContent,
-            long deadlineNanos)
+            long deadlineNanos,
+            ScanRange range)
             implements Operation {
+        /** An ascending scan without bounds. */
+        public Scan(
+                Bytes prefix,
+                Optional<PageToken> page,
+                int pageSize,
+                Consistency level,
+                int maxBytes,
+                boolean withContent,
+                long deadlineNanos) {
+            this(prefix, page, pageSize, level, maxBytes, withContent, deadlineNanos, ScanRange.ALL);
+        }
+
         /** A scan of plain values whose pages may be as large as they become. */
         public Scan(Bytes prefix, Optional<PageToken> page, int pageSize, Consistency level, long deadlineNanos) {
             this(prefix, page, pageSize, level, Portion.MOST_BYTES, false, deadlineNanos);

@@ -13,7 +13,7 @@ public sealed interface ScanResult {
     /**
      * A page.
      *
-     * @param entries in byte order of the key
+     * @param entries in the order of the scan
      * @param next where the next page begins; empty after the last page
      */
     record Scanned(List<Entry> entries, Optional<PageToken> next) implements ScanResult {}

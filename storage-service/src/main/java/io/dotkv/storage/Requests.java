@@ -56,16 +56,29 @@ public final class Requests {
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos) {}
 
     /**
-     * Reads a page of rows in byte order of the key.
+     * Reads a page of rows in byte order of the key. It skips reserved keys, unless the prefix is reserved.
      *
      * @param placement 0 for a look at this storage alone, which votes for nothing
      * @param after keys after this one only; empty to begin with the first
      * @param prefix keys that begin with this only
      * @param limit at most so many rows
      * @param partitions of these partitions; of all held ones when empty
+     * @param range the bounds, and the direction in which keys follow {@code after}
      */
     public record Scan(
-            long placement, Bytes after, Bytes prefix, int limit, Set<PartitionId> partitions, long deadlineNanos) {}
+            long placement,
+            Bytes after,
+            Bytes prefix,
+            int limit,
+            Set<PartitionId> partitions,
+            long deadlineNanos,
+            ScanRange range) {
+        /** An ascending scan without bounds. */
+        public Scan(
+                long placement, Bytes after, Bytes prefix, int limit, Set<PartitionId> partitions, long deadlineNanos) {
+            this(placement, after, prefix, limit, partitions, deadlineNanos, ScanRange.ALL);
+        }
+    }
 
     /**
      * Asks for what is missing.

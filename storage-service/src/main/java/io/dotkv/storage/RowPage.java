@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * A page of a scan.
  *
- * @param rows in byte order of the key, each row as its replica exports it; a row without leaves tells of deletions
+ * @param rows in the order of the scan, each row as its replica exports it; a row without leaves tells of deletions
  * @param last whether there are no further keys
  * @param covered for each partition that was scanned, the context of every key that is not among its rows: absent is
  *     not unknown

@@ -14,7 +14,8 @@
  * {@link io.dotkv.storage.Partitioning} cuts the key space. <li><b>Writes.</b> A
  * {@link io.dotkv.storage.MutationListener} receives the {@link io.dotkv.storage.StampedWrite} of a
  * {@link io.dotkv.storage.Mutation}, and then its outcome. <li><b>Reads of many keys.</b> A scan returns a
- * {@link io.dotkv.storage.RowPage}. A pull sends {@link io.dotkv.storage.PartitionClock}s and receives
+ * {@link io.dotkv.storage.RowPage} of a {@link io.dotkv.storage.ScanRange}.
+ * A pull sends {@link io.dotkv.storage.PartitionClock}s and receives
  * {@link io.dotkv.storage.PullMessage}s. <li><b>Hints.</b> A {@link io.dotkv.storage.HintPage} has writes that are kept
  * for replicas on other nodes. <li><b>Damage.</b> {@link io.dotkv.storage.Digests} compare replicas, and
  * {@link io.dotkv.storage.RowRepair} is the result of replacing a damaged row. <li><b>The local form.</b>

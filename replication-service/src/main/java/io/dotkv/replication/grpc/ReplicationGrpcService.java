@@ -138,7 +138,7 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
         serve(
                 () -> codec.decode(request, deadlineNanos),
                 replication::scan,
-                (scan, result) -> ReplicationAnswerCodec.scan(result, request.getForm()),
+                (scan, result) -> ReplicationAnswerCodec.scan(result, request),
                 unary(out));
     }
 

@@ -176,7 +176,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     public CompletionStage<ScanResult> scan(Operation.Scan scan) {
         return serve(scan, scans, ScanResult.Failed::new, current -> {
             Bytes after =
-                    scan.page().isPresent() ? current.tokens().page(scan.page().get(), scan.prefix()) : Bytes.EMPTY;
+                    scan.page().isPresent() ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range()) : Bytes.EMPTY;
             return newest -> new PendingScan(scan, after, newest, scans).start();
         });
     }

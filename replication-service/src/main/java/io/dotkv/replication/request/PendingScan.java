@@ -71,7 +71,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                         scan.level(),
                         after,
                         scan.pageSize(),
-                        port.settings().requests().pageBytes()));
+                        port.settings().requests().pageBytes(),
+                        scan.range().order()));
     }
 
     private static boolean[] reachable(Topology topology) {
@@ -162,7 +163,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 scan.prefix(),
                 fetch.limit(),
                 fetch.partitions(),
-                scan.deadlineNanos());
+                scan.deadlineNanos(),
+                scan.range());
         CompletionStage<Outcome<RowPage>> call =
                 topology.all().get(fetch.node()).storage().scan(request);
         synchronized (calls) {
@@ -224,7 +226,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
 
     private ScanResult scanned(List<Entry> entries, Optional<Key> after) {
         return new ScanResult.Scanned(
-                List.copyOf(entries), after.map(key -> topology.tokens().page(scan.prefix(), key)));
+                List.copyOf(entries), after.map(key -> topology.tokens().page(scan.prefix(), scan.range(), key)));
     }
 
     private void answer(ScanResult answer) {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.request;
 
+import java.util.Comparator;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -25,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * One page of a scan of the whole cluster, in byte order of the key. Each key is read at the requested level.
+ * One page of a scan of the whole cluster, ascending or descending. Each key is read at the requested level.
  *
  * <p>In a round, every partition is asked for at as many storages as the level requires, one call for each storage, and
  * the pages are joined up to the horizon of {@link ScanMerge}. A round that shows no key with a value is followed by
@@ -45,6 +46,7 @@ final class ScanCoordination {
     private final int[] required;
     private final int pageSize;
     private final long pageBytes;
+    private final Comparator<Key> order;
 
     private final Map<Integer, ScanEffect.Fetch> awaited = new TreeMap<>();
     private final int[] answers;
@@ -62,8 +64,9 @@ final class ScanCoordination {
      * @param after where the page before ended; empty for the first
      * @param pageSize at most so many keys
      * @param pageBytes about how many bytes of keys and values a page has at most; one entry may exceed it
+     * @param order of the keys in the pages of the storages and in the answer
      */
-    record Wanted(Consistency level, Bytes after, int pageSize, long pageBytes) {}
+    record Wanted(Consistency level, Bytes after, int pageSize, long pageBytes, Comparator<Key> order) {}
 
     /**
      * @param usable by index of the targets, which nodes may be asked
@@ -81,7 +84,8 @@ final class ScanCoordination {
         this.after = wanted.after();
         this.pageSize = wanted.pageSize();
         this.pageBytes = wanted.pageBytes();
-        this.merge = new ScanMerge(targets.partitioning());
+        this.order = wanted.order();
+        this.merge = new ScanMerge(targets.partitioning(), order);
         this.answers = new int[targets.layout().partitions()];
     }
 
@@ -148,7 +152,7 @@ final class ScanCoordination {
 
     private List<ScanEffect> beginRound() {
         round++;
-        merge = new ScanMerge(targets.partitioning());
+        merge = new ScanMerge(targets.partitioning(), order);
         asked = targets.emptyShares();
         awaited.clear();
         Arrays.fill(answers, 0);

@@ -21,7 +21,7 @@ sealed interface ScanEffect {
     /**
      * Answer.
      *
-     * @param rows each with a leaf, in byte order of the key
+     * @param rows each with a leaf, in the order of the scan
      * @param after where the next page begins; empty after the last page
      */
     record Answer(List<KeyedRow> rows, Optional<Key> after) implements ScanEffect, RunningCoordination.Reply {}

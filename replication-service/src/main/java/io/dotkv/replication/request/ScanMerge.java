@@ -1,5 +1,6 @@
 package io.dotkv.replication.request;
 
+import java.util.Comparator;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * same: that every event it covers, as far as the key is concerned, is overwritten or deleted. So absent is joined as
  * an empty row under what the storage covers, and never skipped.
  *
- * <p>What it shows is complete up to the horizon: the smallest last key of a page that was not the last one of its
+ * <p>What it shows is complete up to the horizon: the earliest last key of a page that was not the last one of its
  * storage. Beyond it, a storage might have rows that it has not shown yet.
  *
  * <p>One thread at a time.
@@ -28,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class ScanMerge {
     private final Partitioning partitioning;
     private final List<Shown> pages = new ArrayList<>();
-    private final TreeSet<Key> keys = new TreeSet<>();
+    private final TreeSet<Key> keys;
+    private final Comparator<Key> order;
     private @Nullable Key horizon;
 
     private record Shown(Map<Key, Row> rows, RowPage page) {}
 
-    ScanMerge(Partitioning partitioning) {
+    ScanMerge(Partitioning partitioning, Comparator<Key> order) {
         this.partitioning = partitioning;
+        this.order = order;
+        this.keys = new TreeSet<>(order);
     }
 
     /** Takes a page that has rows or is the last. */
@@ -47,7 +51,7 @@ final class ScanMerge {
         pages.add(new Shown(rows, page));
         if (!page.last()) {
             Key end = page.rows().getLast().key();
-            horizon = horizon == null || end.compareTo(horizon) < 0 ? end : horizon;
+            horizon = horizon == null || order.compare(end, horizon) < 0 ? end : horizon;
         }
     }
 
@@ -57,7 +61,7 @@ final class ScanMerge {
         return horizon;
     }
 
-    /** The keys up to the horizon, in byte order. */
+    /** The keys up to the horizon, in the order of the scan. */
     NavigableSet<Key> keys() {
         return Collections.unmodifiableNavigableSet(horizon == null ? keys : keys.headSet(horizon, true));
     }

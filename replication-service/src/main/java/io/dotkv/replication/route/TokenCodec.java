@@ -1,5 +1,6 @@
 package io.dotkv.replication.route;
 
+import io.dotkv.storage.ScanRange;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -31,7 +32,7 @@ import javax.crypto.spec.SecretKeySpec;
  * <pre>
  * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
  * context  kind 0x11, body: varint partition, dot set
- * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bytes the last key seen
+ * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
  * </pre>
  *
  * <p>A context that a client could make up might name writes that are still to come, and the store would drop those as
@@ -111,22 +112,22 @@ public final class TokenCodec {
         }
     }
 
-    public PageToken page(Bytes prefix, Key last) {
+    public PageToken page(Bytes prefix, ScanRange range, Key last) {
         ByteWriter writer = begin(PAGE, 32 + last.bytes().length());
-        writer.writeLong(hash(prefix));
+        writer.writeLong(hash(prefix, range));
         writer.writeBytes(last.bytes());
         return new PageToken(finish(writer));
     }
 
-    /** The key after which a scan of this prefix goes on. */
-    public Bytes page(PageToken token, Bytes prefix) throws RefusedException {
+    /** The key after which a scan of this prefix and range goes on. */
+    public Bytes page(PageToken token, Bytes prefix, ScanRange range) throws RefusedException {
         ByteReader reader = open(token.text(), PAGE, "page token");
         try {
-            if (reader.readLong() != hash(prefix)) {
+            if (reader.readLong() != hash(prefix, range)) {
                 throw new RefusedException(
                         Reason.MISPLACED_TOKEN,
-                        "the page token belongs to a scan of another prefix. Continue with the prefix of "
-                                + "that scan.");
+                        "the page token belongs to a scan of another prefix, range or direction. Continue with "
+                                + "those of that scan.");
             }
             Bytes after = reader.readBytes();
             reader.expectEnd();
@@ -196,8 +197,13 @@ public final class TokenCodec {
                 "the " + name + " is truncated, altered, or invalid. Pass it exactly as it was returned.");
     }
 
-    private static long hash(Bytes prefix) {
-        return Hashing.murmur3_128().hashBytes(prefix.array()).asLong();
+    private static long hash(Bytes prefix, ScanRange range) {
+        ByteWriter writer = new ByteWriter(64);
+        writer.writeBytes(prefix);
+        writer.writeBytes(range.start());
+        writer.writeBytes(range.end());
+        writer.writeByte(range.isReverse() ? 1 : 0);
+        return Hashing.murmur3_128().hashBytes(writer.toByteArray()).asLong();
     }
 
     private static Mac newMac(SecretKeySpec key) {

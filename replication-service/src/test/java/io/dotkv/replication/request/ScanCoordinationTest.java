@@ -1,5 +1,7 @@
 package io.dotkv.replication.request;
 
+import java.util.Comparator;
+import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.layout.Layout;
@@ -78,6 +80,19 @@ class ScanCoordinationTest {
         ScanCoordination scan = started(10);
         scan.fetched(1, page(true, DotSet.upTo(ACTOR, 5), row("k", 5)));
         assertThat(keys(scan.fetched(2, page(true, DotSet.upTo(ACTOR, 4))))).containsExactly("k");
+    }
+
+    @Test
+    void aReverseScanEndsAtTheLargestLastKeyOfItsPages() {
+        var wanted = new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, 10, 1000, Comparator.reverseOrder());
+        ScanCoordination scan = new ScanCoordination(TARGETS, ALL, new boolean[3], wanted);
+        scan.start();
+        scan.fetched(1, page(false, DotSet.EMPTY, row("y", 1), row("b", 2)));
+
+        List<ScanEffect> effects = scan.fetched(2, page(false, DotSet.EMPTY, row("z", 3), row("m", 4)));
+
+        assertThat(keys(effects)).containsExactly("z", "y", "m");
+        assertThat(((Answer) effects.getFirst()).after()).contains(Key.of("m"));
     }
 
     @Test
@@ -221,7 +236,7 @@ class ScanCoordinationTest {
                         new ScanTargets(four, layout),
                         new boolean[] {true, true, true, true},
                         new boolean[4],
-                        new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, 10, 1000))
+                        new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, 10, 1000, ScanRange.ALL.order()))
                 .start();
     }
 
@@ -247,7 +262,7 @@ class ScanCoordinationTest {
 
     private static ScanCoordination scan(int pageSize, boolean[] usable, boolean[] slow) {
         return new ScanCoordination(
-                TARGETS, usable, slow, new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, pageSize, 1000));
+                TARGETS, usable, slow, new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, pageSize, 1000, ScanRange.ALL.order()));
     }
 
     private static KeyedRow row(String key, long counter) {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.route;
 
+import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -100,9 +101,9 @@ class TokenCodecTest {
     @Test
     void aPageTokenIsNoContextAndAContextIsNoPageToken() {
         assertRefusedFor(
-                Reason.MALFORMED_TOKEN, codec.page(Bytes.EMPTY, Key.of("k")).text());
+                Reason.MALFORMED_TOKEN, codec.page(Bytes.EMPTY, ScanRange.ALL, Key.of("k")).text());
         PageToken context = new PageToken(codec.context(PARTITION, DotSet.EMPTY).text());
-        assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> codec.page(context, Bytes.EMPTY));
+        assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> codec.page(context, Bytes.EMPTY, ScanRange.ALL));
     }
 
     @Test
@@ -117,15 +118,15 @@ class TokenCodecTest {
         Seeds.run(500, random -> {
             Bytes prefix = Samples.bytes(random, 5);
             Key last = Samples.key(random);
-            assertThat(codec.page(codec.page(prefix, last), prefix)).isEqualTo(last.bytes());
+            assertThat(codec.page(codec.page(prefix, ScanRange.ALL, last), prefix, ScanRange.ALL)).isEqualTo(last.bytes());
         });
     }
 
     @Test
     void aPageTokenOfAnotherPrefixIsRefused() {
-        PageToken token = codec.page(Bytes.utf8("a"), Key.of("a1"));
+        PageToken token = codec.page(Bytes.utf8("a"), ScanRange.ALL, Key.of("a1"));
         assertThatExceptionOfType(RefusedException.class)
-                .isThrownBy(() -> codec.page(token, Bytes.utf8("b")))
+                .isThrownBy(() -> codec.page(token, Bytes.utf8("b"), ScanRange.ALL))
                 .withMessageContaining("another prefix");
     }
 

@@ -151,7 +151,8 @@ final class SimulatedStorage implements Storage {
                         request.prefix(),
                         request.limit(),
                         request.partitions(),
-                        deadlineNanos)));
+                        deadlineNanos,
+                        request.range())));
     }
 
     @Override

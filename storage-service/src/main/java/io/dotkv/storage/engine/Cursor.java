@@ -15,6 +15,9 @@ public interface Cursor extends AutoCloseable {
     /** Moves to the first key at or after the given one, ahead or back; false when there is none. */
     boolean seek(byte[] key);
 
+    /** Moves to the last key below the given one; false when there is none, and then only a seek may follow. */
+    boolean seekBefore(byte[] key);
+
     byte[] key();
 
     byte[] value();

@@ -146,6 +146,12 @@ public final class MemoryEngine implements Engine {
         }
 
         @Override
+        public boolean seekBefore(byte[] key) {
+            byte[] lower = range.isEmpty() ? null : range.lowerKey(key);
+            return seek(lower == null ? to : lower);
+        }
+
+        @Override
         public byte[] key() {
             return entry().getKey();
         }

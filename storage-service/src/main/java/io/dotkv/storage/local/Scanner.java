@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the rows of many partitions into one page in byte order of the key, from snapshots. A page ends at its number
+ * Merges the rows of many partitions into one page in the order of the scan, from snapshots. A page ends at its number
  * of rows, and before the row by which it would have more than {@link #PAGE_BYTES}, unless that is its first. One
  * thread; close it.
  *
@@ -28,11 +28,15 @@ final class Scanner implements AutoCloseable {
     /** A page has no more bytes than this, but for its first row: two values of the usual largest size. */
     static final int PAGE_BYTES = (2 << 20) + (64 << 10);
 
-    private final PriorityQueue<Source> sources = new PriorityQueue<>(Comparator.comparing(Source::key));
+    private final PriorityQueue<Source> sources;
     private final List<RowFinder> opened = new ArrayList<>();
 
     /** One partition's rows, at one of them. */
     private record Source(RowFinder finder, PartitionId partition, DotSet clock, Key key) {}
+
+    Scanner(Comparator<Key> order) {
+        sources = new PriorityQueue<>(Comparator.comparing(Source::key, order));
+    }
 
     /** The first rows behind the given key whose keys begin with the prefix. Called once. */
     RowPage page(List<ShardSnapshot> snapshots, Requests.Scan request) throws DamagedRowException {
@@ -43,7 +47,7 @@ final class Scanner implements AutoCloseable {
             frozen.readings().forEach((replica, reading) -> {
                 PartitionId partition = replica.partition();
                 covered.put(partition, reading.clock().base());
-                Key first = finder.first(partition, request.after(), request.prefix());
+                Key first = finder.next(partition, request.after(), request.prefix(), request.range());
                 add(finder, partition, reading.clock(), first);
             });
         }
@@ -64,7 +68,7 @@ final class Scanner implements AutoCloseable {
     }
 
     private void advance(Source source, Requests.Scan request) {
-        Key next = source.finder.after(source.partition, source.key, request.prefix());
+        Key next = source.finder.next(source.partition, source.key.bytes(), request.prefix(), request.range());
         add(source.finder, source.partition, source.clock, next);
     }
 

@@ -148,7 +148,7 @@ final class SnapshotReads {
         if (gone.isPresent()) {
             return Outcome.refused(state.notHeld(gone.get()));
         }
-        try (Scanner scanner = new Scanner()) {
+        try (Scanner scanner = new Scanner(request.range().order())) {
             return Outcome.done(scanner.page(frozen, request));
         } catch (DamagedRowException e) {
             quarantine.note(e.key());

@@ -1,5 +1,6 @@
 package io.dotkv.storage.rocksdb;
 
+import java.util.Arrays;
 import io.dotkv.storage.engine.Cursor;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -45,6 +46,16 @@ final class RocksCursor implements Cursor {
         begun = true;
         iterator.seek(key);
         return isAtKey();
+    }
+
+    @Override
+    public boolean seekBefore(byte[] key) {
+        begun = true;
+        iterator.seekForPrev(key);
+        if (isAtKey() && Arrays.equals(iterator.key(), key)) {
+            iterator.prev();
+        }
+        return isAtKey() && Arrays.compareUnsigned(iterator.key(), from) >= 0;
     }
 
     private boolean isAtKey() {

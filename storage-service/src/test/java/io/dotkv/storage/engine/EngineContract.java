@@ -53,6 +53,17 @@ public abstract class EngineContract {
     }
 
     @Test
+    void seekingBackGoesToTheLastSmallerKeyWithinTheBounds() {
+        try (Cursor cursor = filled("a", "c", "e", "g").scan(key("c"), key("g"))) {
+            assertThat(cursor.seekBefore(key("z"))).isTrue();
+            assertThat(cursor.key()).isEqualTo(key("e"));
+            assertThat(cursor.seekBefore(key("c"))).isFalse();
+            assertThat(cursor.seekBefore(key("e"))).isTrue();
+            assertThat(cursor.key()).isEqualTo(key("c"));
+        }
+    }
+
+    @Test
     void seekingGoesToTheKeyOrTheNextOneAndNotBeyondTheEnd() {
         Engine engine = filled("a", "c", "e", "g");
         try (Cursor cursor = engine.scan(key("a"), key("g"))) {

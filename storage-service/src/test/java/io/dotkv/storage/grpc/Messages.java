@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc;
 
+import io.dotkv.storage.ScanRange;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -139,7 +140,8 @@ public final class Messages {
                 Samples.bytes(random, 5),
                 1 + random.nextInt(10_000),
                 Set.copyOf(partitions(random)),
-                random.nextLong());
+                random.nextLong(),
+                new ScanRange(Samples.bytes(random, 5), Samples.bytes(random, 5), random.nextInt(2) == 0));
     }
 
     static Assignment mandate(RandomSource random) {

@@ -174,6 +174,11 @@ class HintStoreTest {
         }
 
         @Override
+        public boolean seekBefore(byte[] key) {
+            return cursor.seekBefore(key);
+        }
+
+        @Override
         public byte[] key() {
             return cursor.key();
         }

@@ -39,6 +39,12 @@ public final class CountingView implements View {
             }
 
             @Override
+            public boolean seekBefore(byte[] key) {
+                steps++;
+                return cursor.seekBefore(key);
+            }
+
+            @Override
             public byte[] key() {
                 return cursor.key();
             }

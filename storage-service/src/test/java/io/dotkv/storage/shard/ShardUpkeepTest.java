@@ -1,5 +1,6 @@
 package io.dotkv.storage.shard;
 
+import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
@@ -120,10 +121,10 @@ class ShardUpkeepTest {
     private int residuals(Replica replica) {
         int residuals = 0;
         try (RowFinder rows = new RowFinder(engine)) {
-            Key key = rows.first(replica.partition(), Bytes.EMPTY, Bytes.EMPTY);
+            Key key = rows.next(replica.partition(), Bytes.EMPTY, Bytes.EMPTY, ScanRange.ALL);
             while (key != null) {
                 residuals += rows.row(replica.partition(), key).context().isEmpty() ? 0 : 1;
-                key = rows.after(replica.partition(), key, Bytes.EMPTY);
+                key = rows.next(replica.partition(), key.bytes(), Bytes.EMPTY, ScanRange.ALL);
             }
         } catch (DamagedRowException e) {
             throw new AssertionError(e);

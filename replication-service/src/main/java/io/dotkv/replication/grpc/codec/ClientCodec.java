@@ -91,6 +91,9 @@ public final class ClientCodec {
     public static ScanRequest scanRequest(Operation.Scan scan) {
         return ScanRequest.newBuilder()
                 .setRawPrefix(share(scan.prefix()))
+                .setRawStart(share(scan.range().start()))
+                .setRawEnd(share(scan.range().end()))
+                .setReverse(scan.range().isReverse())
                 .setPageToken(scan.page().map(PageToken::text).orElse(""))
                 .setPageSize(scan.pageSize())
                 .setConsistency(ConsistencyCodec.encode(scan.level()))

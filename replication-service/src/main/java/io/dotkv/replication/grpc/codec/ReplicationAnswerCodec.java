@@ -1,5 +1,6 @@
 package io.dotkv.replication.grpc.codec;
 
+import io.dotkv.proto.replication.v1.ScanRequest;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
@@ -86,30 +87,36 @@ public final class ReplicationAnswerCodec {
         return response.build();
     }
 
-    public static ScanResponse scan(ScanResult result, Form form) throws FailureException {
+    public static ScanResponse scan(ScanResult result, ScanRequest request) throws FailureException {
         ScanResult.Scanned scanned = switch (result) {
             case ScanResult.Scanned page -> page;
             case ScanResult.Failed(Failure failure) -> throw new FailureException(failure);
         };
         ScanResponse.Builder response = ScanResponse.newBuilder();
+        scanned.next().ifPresent(token -> response.setNextPageToken(token.text()));
+        if (request.getCountOnly()) {
+            return response.setCount(scanned.entries().size()).build();
+        }
+        Form form = request.getForm();
         for (ScanResult.Entry each : scanned.entries()) {
-            Entry.Builder entry = Entry.newBuilder()
-                    .setContext(each.context().text())
-                    .addAllTypes(Lists.transform(each.types(), ContentCodec::encode))
-                    .addAllLeftOut(Lists.transform(each.leftOut(), Dot::toString));
+            Entry.Builder entry = Entry.newBuilder();
             ByteString key = share(each.key().bytes());
             if (isText(key, form)) {
                 entry.setKeyBytes(text(key, each.key(), "name"));
             } else {
                 entry.setRawKey(key);
             }
-            for (Leaf leaf : each.values()) {
-                entry.addValues(value(each.key(), leaf, form));
+            if (!request.getKeysOnly()) {
+                entry.setContext(each.context().text())
+                        .addAllTypes(Lists.transform(each.types(), ContentCodec::encode))
+                        .addAllLeftOut(Lists.transform(each.leftOut(), Dot::toString));
+                for (Leaf leaf : each.values()) {
+                    entry.addValues(value(each.key(), leaf, form));
+                }
+                each.content().ifPresent(content -> entry.setContent(ContentCodec.encode(content)));
             }
-            each.content().ifPresent(content -> entry.setContent(ContentCodec.encode(content)));
             response.addEntries(entry);
         }
-        scanned.next().ifPresent(token -> response.setNextPageToken(token.text()));
         return response.build();
     }
 

@@ -1,5 +1,7 @@
 package io.dotkv.replication.grpc.codec;
 
+import io.dotkv.storage.ScanRange;
+import com.google.common.primitives.Booleans;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -140,13 +142,13 @@ public final class ReplicationRequestCodec {
 
     public Operation.Scan decode(ScanRequest request, long deadlineNanos) throws FailureException {
         RequestCheck check = new RequestCheck("The scan");
-        ByteString prefix = switch (request.getPrefixFormCase()) {
-            case PREFIX -> request.getPrefixBytes();
-            case RAW_PREFIX -> request.getRawPrefix();
-            case PREFIXFORM_NOT_SET -> ByteString.EMPTY;
-        };
-        if (prefix.size() > Key.MAX_BYTES) {
-            check.wrong("prefix", "has " + prefix.size() + " bytes, and keys have no more than " + Key.MAX_BYTES);
+        Bytes prefix =
+                check.unreserved("prefix", check.partOfKey("prefix", request.getPrefixBytes(), request.getRawPrefix()));
+        ScanRange range = range(request, check);
+        if (Booleans.countTrue(request.getWithContent(), request.getKeysOnly(), request.getCountOnly()) > 1) {
+            check.wrong(
+                    request.getCountOnly() ? "count_only" : "keys_only",
+                    "conflicts with another field: set only one of with_content, keys_only and count_only");
         }
         if (Integer.compareUnsigned(request.getPageSize(), MAX_PAGE) > 0) {
             check.wrong(
@@ -159,13 +161,23 @@ public final class ReplicationRequestCodec {
         check.passed();
         String page = request.getPageToken();
         return new Operation.Scan(
-                Bytes.wrap(prefix.toByteArray()),
+                prefix,
                 page.isEmpty() ? Optional.empty() : Optional.of(new PageToken(page)),
                 request.getPageSize() == 0 ? DEFAULT_PAGE : request.getPageSize(),
                 level,
                 maxBytes,
                 request.getWithContent(),
-                deadlineNanos);
+                deadlineNanos,
+                range);
+    }
+
+    private static ScanRange range(ScanRequest request, RequestCheck check) {
+        Bytes start = check.partOfKey("start", request.getStartBytes(), request.getRawStart());
+        Bytes end = check.partOfKey("end", request.getEndBytes(), request.getRawEnd());
+        if (!end.isEmpty() && start.compareTo(end) > 0) {
+            check.wrong("start", "is above end: start is the lower bound, also in a reverse scan");
+        }
+        return new ScanRange(start, end, request.getReverse());
     }
 
     /** How large an answer may be. */

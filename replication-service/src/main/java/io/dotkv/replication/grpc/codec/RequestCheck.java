@@ -66,7 +66,25 @@ final class RequestCheck {
             wrong(field, "has 1 to " + Key.MAX_BYTES + " bytes, not " + key.size());
             return null;
         }
-        return new Key(Bytes.wrap(key.toByteArray()));
+        return new Key(unreserved(field, Bytes.wrap(key.toByteArray())));
+    }
+
+    /** A key or a prefix, which must not select internal rows. */
+    Bytes unreserved(String field, Bytes bytes) {
+        if (bytes.startsWith(Key.RESERVED)) {
+            wrong(field, "begins with the bytes " + Key.RESERVED + ", which are reserved for internal rows");
+        }
+        return bytes;
+    }
+
+    /** A prefix or a bound of a scan. At most one of its two forms has bytes. */
+    Bytes partOfKey(String field, ByteString text, ByteString raw) {
+        ByteString given = raw.isEmpty() ? text : raw;
+        if (given.size() > Key.MAX_BYTES) {
+            wrong(field, "has " + given.size() + " bytes, and keys have no more than " + Key.MAX_BYTES);
+            return Bytes.EMPTY;
+        }
+        return Bytes.wrap(given.toByteArray());
     }
 
     Consistency level(io.dotkv.proto.replication.v1.Consistency level) {

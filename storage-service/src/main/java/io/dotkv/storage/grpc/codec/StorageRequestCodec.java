@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.codec;
 
+import io.dotkv.storage.ScanRange;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -137,6 +138,9 @@ public final class StorageRequestCodec {
                 .setPlacement(request.placement())
                 .setAfter(AlgebraCodec.encode(request.after()))
                 .setPrefix(AlgebraCodec.encode(request.prefix()))
+                .setStart(AlgebraCodec.encode(request.range().start()))
+                .setEnd(AlgebraCodec.encode(request.range().end()))
+                .setReverse(request.range().isReverse())
                 .setLimit(request.limit())
                 .addAllPartitions(numbers(request.partitions()))
                 .build();
@@ -153,7 +157,11 @@ public final class StorageRequestCodec {
                 partOfKey("prefix", request.getPrefix()),
                 request.getLimit(),
                 partitions(request.getPartitionsList()),
-                deadlineNanos);
+                deadlineNanos,
+                new ScanRange(
+                        partOfKey("start", request.getStart()),
+                        partOfKey("end", request.getEnd()),
+                        request.getReverse()));
     }
 
     public static AssumeRequest encode(Assignment assignment) {

@@ -1,5 +1,8 @@
 package io.dotkv.storage.replica.store;
 
+import java.util.Comparator;
+import io.dotkv.storage.ScanRange;
+import com.google.common.collect.Comparators;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class RowFinder implements AutoCloseable {
+    private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
     private static final byte[] FIRST = new byte[0];
     private static final byte[] BEHIND_ALL = {(byte) 0xff, (byte) 0xff, (byte) 0xff};
 
@@ -25,19 +29,36 @@ public final class RowFinder implements AutoCloseable {
         cursor = view.scan(FIRST, BEHIND_ALL);
     }
 
-    /** The first key of a partition behind the given one that begins with the prefix, or null. */
-    public @Nullable Key first(PartitionId partition, Bytes after, Bytes prefix) {
+    /**
+     * The next key of a scan in a partition, or null. One seek skips all reserved keys, unless the prefix is reserved.
+     *
+     * @param after the previous key of the scan; empty for none
+     */
+    public @Nullable Key next(PartitionId partition, Bytes after, Bytes prefix, ScanRange range) {
         PartitionStore store = new PartitionStore(partition);
-        boolean found = cursor.seek(store.rowsStart(after, prefix));
-        return keyBelow(found, store.rowsEnd(prefix));
+        EngineKeys keys = store.keys();
+        byte[] low = Comparators.max(keys.row(prefix), keys.row(range.start()), ORDER);
+        byte[] high = range.end().isEmpty()
+                ? store.rowsEnd(prefix)
+                : Comparators.min(store.rowsEnd(prefix), keys.row(range.end()), ORDER);
+        boolean found = range.isReverse()
+                ? cursor.seekBefore(after.isEmpty() ? high : Comparators.min(high, keys.row(after), ORDER))
+                : moveBehind(keys.row(after), low);
+        Key key = keyWithin(found, low, high);
+        if (key == null || !key.isReserved() || prefix.startsWith(Key.RESERVED)) {
+            return key;
+        }
+        found = range.isReverse()
+                ? cursor.seekBefore(keys.row(Key.RESERVED))
+                : cursor.seek(store.rowsEnd(Key.RESERVED));
+        return keyWithin(found, low, high);
     }
 
-    /** The key that follows in the partition and begins with the prefix, or null. */
-    public @Nullable Key after(PartitionId partition, Key key, Bytes prefix) {
-        PartitionStore store = new PartitionStore(partition);
-        byte[] place = store.keys().row(key);
-        boolean found = Arrays.equals(place, at) ? cursor.next() : cursor.seek(store.rowsStart(key.bytes(), prefix));
-        return keyBelow(found, store.rowsEnd(prefix));
+    private boolean moveBehind(byte[] place, byte[] low) {
+        if (ORDER.compare(place, low) < 0) {
+            return cursor.seek(low);
+        }
+        return Arrays.equals(place, at) ? cursor.next() : cursor.seek(Arrays.copyOf(place, place.length + 1));
     }
 
     /** The row of a key that was found, with its residual context. */
@@ -50,9 +71,9 @@ public final class RowFinder implements AutoCloseable {
         return Arrays.equals(place, at) ? PartitionStore.decode(key, cursor.value()) : Row.EMPTY;
     }
 
-    private @Nullable Key keyBelow(boolean found, byte[] end) {
+    private @Nullable Key keyWithin(boolean found, byte[] low, byte[] high) {
         at = found ? cursor.key() : null;
-        return at != null && Arrays.compareUnsigned(at, end) < 0 ? EngineKeys.keyOf(at) : null;
+        return at != null && ORDER.compare(at, low) >= 0 && ORDER.compare(at, high) < 0 ? EngineKeys.keyOf(at) : null;
     }
 
     @Override

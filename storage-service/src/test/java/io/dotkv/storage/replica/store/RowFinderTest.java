@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.store;
 
+import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
@@ -32,13 +33,13 @@ final class RowFinderTest {
             assertThat(walk(finder, 1, "", "")).containsExactly("a", "c", "e");
             assertThat(walk(finder, 300, "", "")).containsExactly("a");
             assertThat(walk(finder, 2, "", "")).containsExactly("b", "d");
-            Key first = finder.first(new PartitionId(1), Bytes.EMPTY, Bytes.EMPTY);
-            Key other = finder.first(new PartitionId(2), Bytes.EMPTY, Bytes.EMPTY);
+            Key first = finder.next(new PartitionId(1), Bytes.EMPTY, Bytes.EMPTY, ScanRange.ALL);
+            Key other = finder.next(new PartitionId(2), Bytes.EMPTY, Bytes.EMPTY, ScanRange.ALL);
             assertThat(valueOf(finder, 1, Key.of("a"))).isEqualTo("a in 1");
             assertThat(valueOf(finder, 2, Key.of("b"))).isEqualTo("b in 2");
             assertThat(first).isEqualTo(Key.of("a"));
             assertThat(other).isEqualTo(Key.of("b"));
-            assertThat(finder.after(new PartitionId(1), Key.of("a"), Bytes.EMPTY))
+            assertThat(finder.next(new PartitionId(1), Key.of("a").bytes(), Bytes.EMPTY, ScanRange.ALL))
                     .isEqualTo(Key.of("c"));
         }
     }
@@ -58,7 +59,7 @@ final class RowFinderTest {
         List<String> found = new ArrayList<>();
         PartitionId id = new PartitionId(partition);
         Bytes begin = Bytes.utf8(prefix);
-        for (Key key = finder.first(id, Bytes.utf8(after), begin); key != null; key = finder.after(id, key, begin)) {
+        for (Key key = finder.next(id, Bytes.utf8(after), begin, ScanRange.ALL); key != null; key = finder.next(id, key.bytes(), begin, ScanRange.ALL)) {
             found.add(text(key.bytes()));
         }
         return found;
