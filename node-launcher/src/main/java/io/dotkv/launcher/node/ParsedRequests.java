@@ -135,7 +135,7 @@ final class ParsedRequests implements ServerInterceptor {
             }
             long bytes = UnsentAnswers.sizeOf(message);
             if (!unsent.take(bytes)) {
-                refuse(UnsentAnswers.refusal());
+                refuse(UnsentAnswers.refusal(getMethodDescriptor().getFullMethodName()));
                 return false;
             }
             unsentBytes.addAndGet(bytes);

@@ -33,6 +33,8 @@ public final class CoordinatorHeader implements ServerInterceptor {
     private static final Set<String> WRITES = Set.of(
             ReplicationServiceGrpc.getPutMethod().getFullMethodName(),
             ReplicationServiceGrpc.getDeleteMethod().getFullMethodName(),
+            ReplicationServiceGrpc.getPutManyMethod().getFullMethodName(),
+            ReplicationServiceGrpc.getDeleteManyMethod().getFullMethodName(),
             ReplicationServiceGrpc.getUpdateMethod().getFullMethodName());
 
     private final String node;

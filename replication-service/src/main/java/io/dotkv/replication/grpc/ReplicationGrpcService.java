@@ -1,5 +1,14 @@
 package io.dotkv.replication.grpc;
 
+import static io.dotkv.replication.grpc.RpcAnswer.unary;
+import io.dotkv.proto.replication.v1.CombineSetsRequest;
+import io.dotkv.proto.replication.v1.CombineSetsResponse;
+import io.dotkv.proto.replication.v1.DeleteManyRequest;
+import io.dotkv.proto.replication.v1.DeleteManyResponse;
+import io.dotkv.proto.replication.v1.GetManyRequest;
+import io.dotkv.proto.replication.v1.GetManyResponse;
+import io.dotkv.proto.replication.v1.PutManyRequest;
+import io.dotkv.proto.replication.v1.PutManyResponse;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.ConvergeResponse;
@@ -38,7 +47,6 @@ import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.dotkv.replication.grpc.codec.ScrubCodec;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CancellationException;
@@ -57,7 +65,7 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationGrpcService.class);
     private static final long MOST_AHEAD_NANOS = 100_000_000;
     private static final long LEAST_AHEAD_NANOS = 40_000_000;
-    private static final Failure INTERNAL_ERROR = new Failure(
+    static final Failure INTERNAL_ERROR = new Failure(
             Failure.Reason.INTERNAL,
             "Internal error of this node; the outcome of the operation is unknown. See the node's log.");
 
@@ -140,6 +148,26 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
                 replication::scan,
                 (scan, result) -> ReplicationAnswerCodec.scan(result, request),
                 unary(out));
+    }
+
+    @Override
+    public void getMany(GetManyRequest request, StreamObserver<GetManyResponse> out) {
+        new BatchRpc(this, room.new Share(), deadlineNanos()).getMany(request, unary(out));
+    }
+
+    @Override
+    public void putMany(PutManyRequest request, StreamObserver<PutManyResponse> out) {
+        new BatchRpc(this, room.new Share(), deadlineNanos()).putMany(request, unary(out));
+    }
+
+    @Override
+    public void deleteMany(DeleteManyRequest request, StreamObserver<DeleteManyResponse> out) {
+        new BatchRpc(this, room.new Share(), deadlineNanos()).deleteMany(request, unary(out));
+    }
+
+    @Override
+    public void combineSets(CombineSetsRequest request, StreamObserver<CombineSetsResponse> out) {
+        new BatchRpc(this, room.new Share(), deadlineNanos()).combineSets(request, unary(out));
     }
 
     @Override
@@ -244,29 +272,5 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
      */
     static long aheadNanos(long leftNanos) {
         return Math.min(leftNanos / 4, Math.clamp(leftNanos / 20, LEAST_AHEAD_NANOS, MOST_AHEAD_NANOS));
-    }
-
-    private static <T> RpcAnswer<T> unary(StreamObserver<T> out) {
-        ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) out;
-        // With a handler, an answer to a call that was cancelled is dropped instead of thrown back at the storage's
-        // thread.
-        call.setOnCancelHandler(() -> {});
-        return new RpcAnswer<>() {
-            @Override
-            public void begun(CompletionStage<?> operation) {
-                call.setOnCancelHandler(() -> operation.toCompletableFuture().cancel(false));
-            }
-
-            @Override
-            public void done(T response) {
-                out.onNext(response);
-                out.onCompleted();
-            }
-
-            @Override
-            public void failed(com.google.rpc.Status status) {
-                out.onError(StatusProto.toStatusRuntimeException(status));
-            }
-        };
     }
 }

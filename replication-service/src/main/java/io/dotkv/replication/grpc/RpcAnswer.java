@@ -1,5 +1,8 @@
 package io.dotkv.replication.grpc;
 
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.grpc.protobuf.StatusProto;
 import com.google.rpc.Status;
 import java.util.concurrent.CompletionStage;
 
@@ -14,4 +17,29 @@ interface RpcAnswer<T> {
     void done(T response);
 
     void failed(Status status);
+
+    /** The answer of a unary call. */
+    static <T> RpcAnswer<T> unary(StreamObserver<T> out) {
+        ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) out;
+        // With a handler, an answer to a call that was cancelled is dropped instead of thrown back at the storage's
+        // thread.
+        call.setOnCancelHandler(() -> {});
+        return new RpcAnswer<>() {
+            @Override
+            public void begun(CompletionStage<?> operation) {
+                call.setOnCancelHandler(() -> operation.toCompletableFuture().cancel(false));
+            }
+
+            @Override
+            public void done(T response) {
+                out.onNext(response);
+                out.onCompleted();
+            }
+
+            @Override
+            public void failed(Status status) {
+                out.onError(StatusProto.toStatusRuntimeException(status));
+            }
+        };
+    }
 }

@@ -1,5 +1,9 @@
 package io.dotkv.launcher.node.limits;
 
+import java.util.Set;
+import io.dotkv.proto.replication.v1.Outcome;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.replication.v1.WriteOutcome;
 import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
 import com.google.rpc.Code;
@@ -16,12 +20,15 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the bytes of answers to single calls that were not sent yet. The transport keeps them outside of the heap and
  * without a bound, so that many calls for large values, or clients that are slow to take them, would use up all memory.
- * Small answers always pass, and those of writes are small: what was done is always told. Streams have flow control of
+ * Small answers always pass, and those of single writes are small: what was done is always told. Streams have flow control of
  * their own. Any thread.
  */
 public final class UnsentAnswers {
     private static final int SMALL_BYTES = 16 << 10;
     private static final int RETRY_NANOS = 200_000_000;
+    private static final Set<String> WRITE_BATCHES = Set.of(
+            ReplicationServiceGrpc.getPutManyMethod().getFullMethodName(),
+            ReplicationServiceGrpc.getDeleteManyMethod().getFullMethodName());
 
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
@@ -54,8 +61,16 @@ public final class UnsentAnswers {
         bytes.addAndGet(-answerBytes);
     }
 
-    /** What the client gets instead. */
-    public static StatusRuntimeException refusal() {
+    /** What the client of this rpc gets instead. RESOURCE_EXHAUSTED would claim that no write was applied. */
+    public static StatusRuntimeException refusal(String method) {
+        if (WRITE_BATCHES.contains(method)) {
+            return StatusProto.toStatusRuntimeException(
+                    status("The batch was executed, but its results were dropped: too many response bytes are "
+                                    + "queued on this node. Retry later with the same request ids.")
+                            .setCode(Code.ABORTED_VALUE)
+                            .addDetails(Any.pack(WriteOutcome.newBuilder().setOutcome(Outcome.UNKNOWN).build()))
+                            .build());
+        }
         return overloaded("The call was not answered: too many response bytes are queued on this node for "
                 + "slow clients. Retry later, with fewer concurrent calls.");
     }
@@ -67,7 +82,11 @@ public final class UnsentAnswers {
     }
 
     private static StatusRuntimeException overloaded(String sentence) {
-        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+        return StatusProto.toStatusRuntimeException(status(sentence).build());
+    }
+
+    private static com.google.rpc.Status.Builder status(String sentence) {
+        return com.google.rpc.Status.newBuilder()
                 .setCode(Code.RESOURCE_EXHAUSTED_VALUE)
                 .setMessage(sentence)
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
@@ -76,7 +95,6 @@ public final class UnsentAnswers {
                         .build()))
                 .addDetails(Any.pack(RetryInfo.newBuilder()
                         .setRetryDelay(Duration.newBuilder().setNanos(RETRY_NANOS))
-                        .build()))
-                .build());
+                        .build()));
     }
 }

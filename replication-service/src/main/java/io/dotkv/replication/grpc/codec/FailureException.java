@@ -9,7 +9,7 @@ public final class FailureException extends Exception {
     private static final long serialVersionUID = 1;
     private final transient Status status;
 
-    FailureException(Status status) {
+    public FailureException(Status status) {
         super(status.getMessage(), null, false, false);
         this.status = status;
     }

@@ -181,7 +181,7 @@ public final class ReplicationRequestCodec {
     }
 
     /** How large an answer may be. */
-    private static int answerBytes(int given, RequestCheck check) {
+    static int answerBytes(int given, RequestCheck check) {
         if (given != 0 && (given < MIN_ANSWER_BYTES || given > Portion.MOST_BYTES)) {
             check.wrong(
                     "max_answer_bytes",
