@@ -2,6 +2,7 @@ package io.dotkv.launcher;
 
 import io.dotkv.launcher.bench.BenchCommand;
 import io.dotkv.launcher.bench.FloorNodeCommand;
+import io.dotkv.launcher.cli.CombineCommand;
 import io.dotkv.launcher.cli.CompletionCommand;
 import io.dotkv.launcher.cli.CountCommand;
 import io.dotkv.launcher.cli.DeleteCommand;
@@ -99,6 +100,7 @@ public final class Dotkv implements Runnable {
                 .addSubcommand(new ExplainCommand(console))
                 .addSubcommand(new UpdateCommand(console))
                 .addSubcommand(new ReadCommand(console))
+                .addSubcommand(new CombineCommand(console))
                 .addSubcommand(cluster(console))
                 .addSubcommand(new LoadCommand(console))
                 .addSubcommand(new DumpCommand(console))

@@ -22,7 +22,6 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ReadResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceImplBase;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
 import io.dotkv.proto.replication.v1.ScrubRequest;
@@ -43,13 +42,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The replication layer of a fake node: serves from the store, or fails as it is told, key by key. */
-final class FakeReplication extends ReplicationServiceImplBase {
+final class FakeReplication extends FakeBatches {
     private final FakeStore store;
     /** What calls for convergence are answered, one after the other; the last one again and again. */
     final Deque<ConvergeResponse> convergences = new ConcurrentLinkedDeque<>();
 
     final Queue<ByteString> goals = new ConcurrentLinkedQueue<>();
     volatile UpdateRequest lastUpdate = UpdateRequest.getDefaultInstance();
+    volatile ScanRequest lastScan = ScanRequest.getDefaultInstance();
     /** What every read answers. */
     volatile ReadResponse content =
             ReadResponse.newBuilder().setPresence(Presence.NOT_FOUND).build();
@@ -145,6 +145,7 @@ final class FakeReplication extends ReplicationServiceImplBase {
 
     @Override
     public void scan(ScanRequest request, StreamObserver<ScanResponse> answers) {
+        lastScan = request;
         serve(ByteString.EMPTY, "", () -> store.scan(request), answers);
     }
 

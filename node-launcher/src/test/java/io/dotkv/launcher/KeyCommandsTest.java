@@ -24,7 +24,7 @@ class KeyCommandsTest extends CommandTest {
             get                            | KEY
             gte k                          | See "dotkv --help".
             get a b --nope                 | there is no option --nope
-            get a b                        | 'b' is an extra argument
+            read a b                        | 'b' is an extra argument
             get k --endpoint nowhere       | write host:port
             get k --timeout 5              | 5s
             get k --consistency most       | is one of: one, two, quorum, all, local_quorum; not 'most'

@@ -1,12 +1,16 @@
 package io.dotkv.launcher.cli;
 
+import static io.dotkv.launcher.cli.format.UsageException.refuse;
+
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.KeyProgress;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.PrefixOption;
+import io.dotkv.launcher.cli.option.RangeOptions;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.transfer.KeyScan;
@@ -14,6 +18,7 @@ import io.dotkv.proto.replication.v1.Form;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code dotkv count}. */
 @Command(
@@ -28,6 +33,12 @@ public final class CountCommand extends ConsoleCommand {
     private PrefixOption prefix = new PrefixOption();
 
     @Mixin
+    private RangeOptions range = new RangeOptions();
+
+    @Option(names = "--limit", paramLabel = "COUNT", description = "Stop counting at this number. Default: 0, no limit.")
+    private long limit;
+
+    @Mixin
     private CallOptions options = new CallOptions();
 
     public CountCommand(Console console) {
@@ -36,8 +47,14 @@ public final class CountCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws CallFailed {
+        refuse(limit < 0, "--limit is 0 or more, not " + limit);
         try (Client client = options.open()) {
-            long keys = new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW).count();
+            long keys;
+            try (KeyProgress progress = new KeyProgress(console, "counted")) {
+                keys = new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW)
+                        .within(range.start(), range.end(), false)
+                        .count(limit == 0 ? Long.MAX_VALUE : limit, progress::show);
+            }
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of((Object) Map.of("keys", keys)));
                 case RAW -> console.out().println(keys);

@@ -2,7 +2,10 @@ package io.dotkv.launcher.cli;
 
 import static io.dotkv.launcher.cli.format.UsageException.refuse;
 
+import com.google.common.primitives.Booleans;
 import com.google.protobuf.ByteString;
+import io.dotkv.launcher.cli.batch.BatchItem;
+import io.dotkv.launcher.cli.batch.ManyKeys;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
@@ -20,8 +23,10 @@ import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +37,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Deletes a key, or all keys with a prefix.",
+            "Deletes one or more keys, or all keys with a prefix.",
+            "Several keys are not deleted atomically: each succeeds or fails alone.",
             "With a context it deletes exactly the values that the context covers; concurrent values "
                     + "stay. Deleting a missing key succeeds.",
             "With --prefix each key is deleted separately and retried until it is acknowledged or "
@@ -40,12 +46,11 @@ import picocli.CommandLine.Parameters;
         },
         footer = "%n--output raw prints the context of the deletion, or with --prefix the number of deleted keys.")
 public final class DeleteCommand extends WriteCommand {
-    @Parameters(
-            index = "0",
-            arity = "0..1",
-            paramLabel = "KEY",
-            description = "The key, as text unless --raw-key is given. Omitted with --prefix.")
-    private @Nullable String key;
+    @Parameters(arity = "0..*", paramLabel = "KEY", description = "The keys, as text unless --raw-key is given.")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(names = "--keys", paramLabel = "FILE", description = "Read the keys from this file, one per line; - for standard input.")
+    private @Nullable Path keyFile;
 
     @Mixin
     private KeyForm writing = new KeyForm();
@@ -58,6 +63,9 @@ public final class DeleteCommand extends WriteCommand {
 
     @Option(names = "--yes", description = "With --prefix: do not ask for confirmation.")
     private boolean yes;
+
+    @Option(names = "--dry-run", description = "With --prefix: list and count the keys, and delete nothing.")
+    private boolean dryRun;
 
     @Option(
             names = "--context",
@@ -78,23 +86,36 @@ public final class DeleteCommand extends WriteCommand {
 
     @Override
     public Integer call() throws CallFailed, UnknownWrite, IOException, InterruptedException {
-        refuse((key == null) == (prefix == null), "give either KEY or --prefix TEXT");
-        return prefix == null ? deleteOne(Objects.requireNonNull(key)) : deleteAll(prefix);
+        refuse(
+                Booleans.countTrue(!keys.isEmpty(), prefix != null, keyFile != null) != 1,
+                "give either KEY or --prefix TEXT or --keys FILE");
+        if (prefix != null) {
+            return deleteAll(prefix);
+        }
+        refuse(dryRun, "--dry-run requires --prefix");
+        List<BatchItem> items =
+                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing);
+        if (keys.size() != 1) {
+            refuse(!context.isEmpty(), "--context applies to one key");
+            return new ManyKeys(console, options).delete(items, this::request, write);
+        }
+        DeleteRequest request = request(items.getFirst(), write.requestId());
+        try (Client client = options.open()) {
+            show(keys.getFirst(), write.call(client, ReplicationServiceGrpc.getDeleteMethod(), request));
+        }
+        return ExitCode.OK;
     }
 
-    private int deleteOne(String one) throws CallFailed, UnknownWrite {
+    private DeleteRequest request(BatchItem item, String requestId) {
         DeleteRequest.Builder request = DeleteRequest.newBuilder()
-                .setRawKey(writing.bytes(one))
+                .setRawKey(item.key())
                 .setContext(context)
                 .setConsistency(options.consistency())
-                .setRequestId(write.requestId());
+                .setRequestId(requestId);
         if (write.isSloppy()) {
             request.setSloppy(true);
         }
-        try (Client client = options.open()) {
-            show(one, write.call(client, ReplicationServiceGrpc.getDeleteMethod(), request.build()));
-        }
-        return ExitCode.OK;
+        return request.build();
     }
 
     private int deleteAll(String beginning) throws CallFailed, IOException, InterruptedException {
@@ -102,11 +123,15 @@ public final class DeleteCommand extends WriteCommand {
                 writing.isGiven() || !context.isEmpty() || write.isNamed() || write.isSloppy(),
                 "--raw-key, --context, --request-id and --sloppy apply to one key and cannot be combined with --prefix");
         refuse(
-                !yes && !console.screen().reads(),
+                !yes && !dryRun && !console.screen().reads(),
                 "--prefix deletes many keys, and there is no terminal to ask for confirmation: add --yes");
         try (Client client = options.open()) {
             PrefixDeletion deletion =
                     new PrefixDeletion(console, client, options.consistency(), ByteString.copyFromUtf8(beginning));
+            if (dryRun) {
+                deletion.preview(options.form());
+                return ExitCode.OK;
+            }
             if (!yes && !deletion.isConfirmed()) {
                 console.say("nothing was deleted.");
                 return ExitCode.REFUSED;

@@ -1,5 +1,11 @@
 package io.dotkv.launcher.cli;
 
+import static io.dotkv.launcher.cli.format.UsageException.refuse;
+
+import com.google.common.primitives.Booleans;
+import com.google.protobuf.ByteString;
+import io.dotkv.launcher.cli.batch.BatchItem;
+import io.dotkv.launcher.cli.batch.ManyKeys;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
@@ -8,7 +14,7 @@ import io.dotkv.launcher.cli.format.Json;
 import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.FullOption;
-import io.dotkv.launcher.cli.option.KeyArgument;
+import io.dotkv.launcher.cli.option.KeyForm;
 import io.dotkv.launcher.cli.option.NonEmptyText;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Channels;
@@ -18,20 +24,27 @@ import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.Value;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code dotkv get}. */
 @Command(
         name = "get",
         description = {
             "Reads a key: all current values, newest first, with a context that covers them.",
-            "Several values mean concurrent writes: merge them and put the result with the context."
+            "Several values mean concurrent writes: merge them and put the result with the context.",
+            "Several keys are read independently, and each is printed on one line."
         },
-        footer = "%n--output raw prints the exact bytes of the newest value, and nothing else.",
+        footer = "%n--output raw prints the exact bytes of the newest value, and nothing else. With several keys, a "
+                + "line feed follows each value.",
         exitCodeList = {
             ExitCode.LINE_OK,
             ExitCode.LINE_NOT_FOUND,
@@ -42,8 +55,17 @@ import picocli.CommandLine.Option;
             ExitCode.LINE_INTERNAL
         })
 public final class GetCommand extends ConsoleCommand {
+    @Parameters(arity = "0..*", paramLabel = "KEY", description = "The keys, as text unless --raw-key is given.")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(names = "--keys", paramLabel = "FILE", description = "Read the keys from this file, one per line; - for standard input.")
+    private @Nullable Path keyFile;
+
     @Mixin
-    private KeyArgument key = new KeyArgument();
+    private KeyForm writing = new KeyForm();
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Read all keys with this prefix.")
+    private @Nullable String prefix;
 
     @Option(
             names = "--context",
@@ -71,25 +93,45 @@ public final class GetCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws CallFailed, IOException {
-        GetRequest request = GetRequest.newBuilder()
-                .setRawKey(key.bytes())
+        refuse(
+                Booleans.countTrue(!keys.isEmpty(), prefix != null, keyFile != null) != 1,
+                "give either KEY or --prefix TEXT or --keys FILE");
+        if (keys.size() == 1) {
+            return getOne(DisplayText.line(keys.getFirst()), request(writing.bytes(keys.getFirst())));
+        }
+        refuse(!context.isEmpty(), "--context applies to one key");
+        if (prefix != null) {
+            refuse(monotonic || writing.isGiven(), "--monotonic and --raw-key cannot be combined with --prefix");
+            return new ManyKeys(console, options).getPrefix(ByteString.copyFromUtf8(prefix), full.room(console));
+        }
+        List<BatchItem> items =
+                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing);
+        return new ManyKeys(console, options).get(items, this::request, full.room(console));
+    }
+
+    private GetRequest request(ByteString key) {
+        return GetRequest.newBuilder()
+                .setRawKey(key)
                 .setConsistency(options.consistency())
                 .setContext(context)
                 .setMonotonic(monotonic)
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
                 .build();
+    }
+
+    private int getOne(String key, GetRequest request) throws CallFailed, IOException {
         try (Client client = options.open()) {
             GetResponse response = client.read(ReplicationServiceGrpc.getGetMethod(), request);
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of(response));
                 case RAW -> raw(response);
-                case TABLE -> table(response);
+                case TABLE -> table(key, response);
             }
-            return verdict(response);
+            return verdict(key, response);
         }
     }
 
-    private int verdict(GetResponse response) {
+    private int verdict(String key, GetResponse response) {
         return switch (response.getValuesCount()) {
             case 0 -> {
                 console.say(
@@ -120,8 +162,8 @@ public final class GetCommand extends ConsoleCommand {
         }
     }
 
-    private void table(GetResponse response) {
-        Table table = new Table().row("key", key.toString());
+    private void table(String key, GetResponse response) {
+        Table table = new Table().row("key", key);
         for (Value value : response.getValuesList()) {
             table.row("value", DisplayText.text(DisplayText.bytes(value), full.room(console)));
             table.row("written", DisplayText.time(value.getWrittenAt()) + " by " + value.getDot());

@@ -3,6 +3,9 @@ package io.dotkv.launcher.cli;
 import com.google.protobuf.ByteString;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
+import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.KeyProgress;
+import io.dotkv.launcher.cli.format.Output;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.transfer.KeyScan;
@@ -15,6 +18,7 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -30,7 +34,7 @@ record PrefixDeletion(Console console, Client client, Consistency level, ByteStr
 
     /** Asks the person; whether all shall go. */
     boolean isConfirmed() throws CallFailed, IOException {
-        long keys = scan().count();
+        long keys = count();
         String which = prefix.isEmpty() ? "" : " that begin with " + DisplayText.line(prefix);
         console.err().print("Delete " + DisplayText.count(keys, "key", "keys") + which + "? Write yes: ");
         console.err().flush();
@@ -43,12 +47,40 @@ record PrefixDeletion(Console console, Client client, Consistency level, ByteStr
         return answer.toString().strip().equals("yes");
     }
 
+    /** Prints what would be deleted. */
+    void preview(Output form) throws CallFailed {
+        String total = switch (form) {
+            case JSON -> Json.of(Map.of("wouldDelete", count()));
+            case RAW -> Long.toString(count());
+            case TABLE -> "would delete  " + DisplayText.count(list(), "key", "keys");
+        };
+        console.out().println(total);
+    }
+
+    private long list() throws CallFailed {
+        long keys = 0;
+        KeyScan scan = scan().keysOnly(true);
+        while (scan.hasNext()) {
+            for (Entry entry : scan.next()) {
+                console.out().println(DisplayText.line(DisplayText.keyBytes(entry)));
+                keys++;
+            }
+        }
+        return keys;
+    }
+
+    private long count() throws CallFailed {
+        try (KeyProgress progress = new KeyProgress(console, "counted")) {
+            return scan().count(Long.MAX_VALUE, progress::show);
+        }
+    }
+
     /** How many keys were deleted; says how many there were when it ends before its time. */
     long run() throws CallFailed, InterruptedException {
         long deleted = 0;
         KeyScan scan = scan();
         try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
-            try {
+            try (KeyProgress progress = new KeyProgress(console, "deleted")) {
                 while (scan.hasNext()) {
                     List<Future<?>> deletions = new ArrayList<>();
                     scan.next().forEach(entry -> deletions.add(threads.submit(() -> delete(entry))));
@@ -56,6 +88,7 @@ record PrefixDeletion(Console console, Client client, Consistency level, ByteStr
                         deletion.get();
                         deleted++;
                     }
+                    progress.show(deleted);
                 }
                 return deleted;
             } catch (ExecutionException failed) {

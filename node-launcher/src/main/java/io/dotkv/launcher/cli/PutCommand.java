@@ -1,6 +1,10 @@
 package io.dotkv.launcher.cli;
 
+import static io.dotkv.launcher.cli.format.UsageException.refuse;
+
 import com.google.protobuf.ByteString;
+import io.dotkv.launcher.cli.batch.BatchItem;
+import io.dotkv.launcher.cli.batch.ManyKeys;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
@@ -9,7 +13,7 @@ import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.format.UnknownWrite;
 import io.dotkv.launcher.cli.format.WriteCommand;
 import io.dotkv.launcher.cli.option.CallOptions;
-import io.dotkv.launcher.cli.option.KeyArgument;
+import io.dotkv.launcher.cli.option.KeyForm;
 import io.dotkv.launcher.cli.option.NonEmptyText;
 import io.dotkv.launcher.cli.option.ValueArgument;
 import io.dotkv.launcher.cli.option.WriteOptions;
@@ -19,6 +23,9 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,20 +38,26 @@ import picocli.CommandLine.Parameters;
         description = {
             "Writes a value under a key.",
             "Without a context it replaces every value that the coordinating replica has seen. With a context it "
-                    + "replaces exactly the values that the context covers; concurrent values stay as siblings."
+                    + "replaces exactly the values that the context covers; concurrent values stay as siblings.",
+            "Several keys are not written atomically: each succeeds or fails alone."
         },
         footer = "%n--output raw prints the context of the written value.")
 public final class PutCommand extends WriteCommand {
-    @Mixin
-    private KeyArgument key = new KeyArgument();
-
     @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "VALUE",
-            description = "The value as text; - reads it from standard input. (Use -- before a value that "
-                    + "starts with a dash.)")
-    private @Nullable String value;
+            arity = "0..*",
+            paramLabel = "KEY VALUE",
+            description = "Keys and their values, as text. The value - of a single key is read from standard input. "
+                    + "(Use -- before a value that starts with a dash.)")
+    private List<String> words = new ArrayList<>();
+
+    @Option(
+            names = "--pairs",
+            paramLabel = "FILE",
+            description = "Read a key, a tab and a value from each line of this file; - for standard input.")
+    private @Nullable Path pairFile;
+
+    @Mixin
+    private KeyForm writing = new KeyForm();
 
     @Mixin
     private ValueArgument source = new ValueArgument();
@@ -68,20 +81,37 @@ public final class PutCommand extends WriteCommand {
 
     @Override
     public Integer call() throws CallFailed, UnknownWrite, IOException {
-        ByteString bytes = source.read(value, console.in());
+        refuse(words.isEmpty() == (pairFile == null), "give either KEY VALUE or --pairs FILE");
+        if (pairFile != null || words.size() > 2) {
+            return putMany();
+        }
+        ByteString bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
+        PutRequest request = request(new BatchItem(writing.bytes(words.getFirst()), bytes), write.requestId());
+        try (Client client = options.open()) {
+            show(write.call(client, ReplicationServiceGrpc.getPutMethod(), request));
+        }
+        return ExitCode.OK;
+    }
+
+    private int putMany() throws CallFailed, IOException {
+        refuse(!context.isEmpty() || source.isGiven(), "--context and --file apply to one key");
+        List<BatchItem> items = pairFile == null
+                ? BatchItem.ofPairs(words, writing)
+                : BatchItem.readPairs(pairFile, console.in(), writing);
+        return new ManyKeys(console, options).put(items, this::request, write);
+    }
+
+    private PutRequest request(BatchItem item, String requestId) {
         PutRequest.Builder request = PutRequest.newBuilder()
-                .setRawKey(key.bytes())
-                .setRawValue(bytes)
+                .setRawKey(item.key())
+                .setRawValue(item.value())
                 .setContext(context)
                 .setConsistency(options.consistency())
-                .setRequestId(write.requestId());
+                .setRequestId(requestId);
         if (write.isSloppy()) {
             request.setSloppy(true);
         }
-        try (Client client = options.open()) {
-            show(write.call(client, ReplicationServiceGrpc.getPutMethod(), request.build()));
-        }
-        return ExitCode.OK;
+        return request.build();
     }
 
     private void show(PutResponse response) {
@@ -90,7 +120,7 @@ public final class PutCommand extends WriteCommand {
             case RAW -> console.out().println(response.getContext());
             case TABLE ->
                 new Table()
-                        .row("stored", key.toString())
+                        .row("stored", DisplayText.line(words.getFirst()))
                         .row("on", WriteOptions.nodes(response.getAcknowledgedByList(), response.getFallbacksList()))
                         .row("replaced", DisplayText.count(response.getReplaced(), "value", "values"))
                         .row("context", response.getContext())

@@ -13,6 +13,7 @@ import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.FullOption;
 import io.dotkv.launcher.cli.option.PrefixOption;
+import io.dotkv.launcher.cli.option.RangeOptions;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.transfer.KeyScan;
@@ -41,6 +42,15 @@ public final class ScanCommand extends ConsoleCommand {
     @Mixin
     private PrefixOption prefix = new PrefixOption();
 
+    @Mixin
+    private RangeOptions range = new RangeOptions();
+
+    @Option(names = "--reverse", description = "List the same keys in descending order.")
+    private boolean reverse;
+
+    @Option(names = "--keys-only", description = "List the keys without their values.")
+    private boolean keysOnly;
+
     @Option(
             names = "--limit",
             paramLabel = "COUNT",
@@ -64,7 +74,10 @@ public final class ScanCommand extends ConsoleCommand {
         long left = limit == 0 ? Long.MAX_VALUE : limit;
         Form form = options.form() == Output.JSON ? Form.FORM_UNSPECIFIED : Form.RAW;
         try (Client client = options.open()) {
-            KeyScan scan = new KeyScan(client, options.consistency(), prefix.bytes(), form);
+            KeyScan scan = new KeyScan(client, options.consistency(), prefix.bytes(), form)
+                    .within(range.start(), range.end(), reverse)
+                    .keysOnly(keysOnly || options.form() == Output.RAW)
+                    .expecting(left);
             boolean cut = false;
             while (scan.hasNext() && !cut) {
                 List<Entry> page = scan.next();
@@ -81,7 +94,7 @@ public final class ScanCommand extends ConsoleCommand {
 
     private void show(List<Entry> page) {
         switch (options.form()) {
-            case JSON -> page.forEach(entry -> console.out().println(Json.lineOf(entry)));
+            case JSON -> page.forEach(entry -> console.out().println(json(entry)));
             case RAW ->
                 page.forEach(entry -> {
                     console.bytes().writeBytes(DisplayText.keyBytes(entry).toByteArray());
@@ -95,7 +108,14 @@ public final class ScanCommand extends ConsoleCommand {
         }
     }
 
+    private String json(Entry entry) {
+        return keysOnly ? Json.of(Json.fields(entry, entry.hasKey() ? "key" : "rawKey")) : Json.lineOf(entry);
+    }
+
     private String what(Entry entry) {
+        if (keysOnly) {
+            return "";
+        }
         String types = entry.getTypesList().stream()
                 .map(type -> type.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .collect(Collectors.joining(", "));

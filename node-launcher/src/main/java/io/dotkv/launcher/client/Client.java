@@ -152,7 +152,7 @@ public final class Client implements AutoCloseable {
         return more ? failure : told;
     }
 
-    private <Q, R> R attempt(
+    <Q, R> R attempt(
             Kind kind, Endpoint endpoint, MethodDescriptor<Q, R> method, Q request, long deadline, long patience)
             throws CallFailed {
         long left = Math.max(1, deadline - System.nanoTime());
@@ -160,7 +160,7 @@ public final class Client implements AutoCloseable {
         return new CallAttempt<>(channels.to(endpoint), endpoint, kind, method).call(request, options, patience);
     }
 
-    private long deadline() {
+    long deadline() {
         return System.nanoTime() + timeout.toNanos();
     }
 

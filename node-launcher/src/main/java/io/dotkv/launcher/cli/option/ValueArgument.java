@@ -23,6 +23,10 @@ public final class ValueArgument {
             description = "Read the value from this file.")
     private @Nullable Path file;
 
+    public boolean isGiven() {
+        return file != null;
+    }
+
     public ByteString read(@Nullable String value, InputStream in) throws IOException {
         refuse(
                 (value == null) == (file == null),

@@ -34,6 +34,11 @@ public final class WriteOptions {
         return sloppy;
     }
 
+    /** Whether the write is retried until its outcome is known. */
+    public boolean isRetried() {
+        return retry;
+    }
+
     /** Which nodes have the write, for people. */
     public static String nodes(List<String> acknowledgedBy, List<String> fallbacks) {
         String nodes = String.join(", ", acknowledgedBy);

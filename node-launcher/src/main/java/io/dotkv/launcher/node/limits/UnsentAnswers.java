@@ -1,27 +1,27 @@
 package io.dotkv.launcher.node.limits;
 
-import java.util.Set;
-import io.dotkv.proto.replication.v1.Outcome;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.WriteOutcome;
 import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
+import io.dotkv.proto.replication.v1.Outcome;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.grpc.KnownLength;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the bytes of answers to single calls that were not sent yet. The transport keeps them outside of the heap and
  * without a bound, so that many calls for large values, or clients that are slow to take them, would use up all memory.
- * Small answers always pass, and those of single writes are small: what was done is always told. Streams have flow control of
- * their own. Any thread.
+ * Small answers always pass, and those of single writes are small: what was done is always told. Streams have flow
+ * control of their own. Any thread.
  */
 public final class UnsentAnswers {
     private static final int SMALL_BYTES = 16 << 10;

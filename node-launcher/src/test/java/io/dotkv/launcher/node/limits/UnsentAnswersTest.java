@@ -1,9 +1,11 @@
 package io.dotkv.launcher.node.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.ParameterizedTest;
+
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 class UnsentAnswersTest {
     @ParameterizedTest
     @CsvSource({"PutMany,ABORTED", "DeleteMany,ABORTED", "GetMany,RESOURCE_EXHAUSTED"})

@@ -1,0 +1,87 @@
+package io.dotkv.launcher.cli.batch;
+
+import static io.dotkv.launcher.cli.format.UsageException.refuse;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import io.dotkv.launcher.cli.format.FileErrors;
+import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.cli.option.KeyForm;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * One key of a command. All input is read and checked before anything is sent.
+ *
+ * @param value empty unless the command is a put
+ */
+public record BatchItem(ByteString key, ByteString value) {
+    private static final int MAX_FILE_BYTES = 16 << 20;
+    private static final int MAX_LINES = 500_000;
+
+    public static List<BatchItem> ofKeys(List<String> keys, KeyForm form) {
+        return keys.stream().map(key -> new BatchItem(form.bytes(key), ByteString.EMPTY)).toList();
+    }
+
+    /** From arguments in which keys and values alternate. */
+    public static List<BatchItem> ofPairs(List<String> words, KeyForm form) {
+        refuse(words.size() % 2 != 0, "the last KEY has no VALUE; quote a value that contains spaces");
+        List<BatchItem> items = new ArrayList<>();
+        for (int index = 0; index < words.size(); index += 2) {
+            String value = words.get(index + 1);
+            refuse(value.equals("-"), "only the value of a single key can be read from standard input");
+            items.add(new BatchItem(form.bytes(words.get(index)), ByteString.copyFromUtf8(value)));
+        }
+        return items;
+    }
+
+    /** From a file with one key on each line; {@code -} is standard input. */
+    public static List<BatchItem> readKeys(Path file, InputStream in, KeyForm form) throws IOException {
+        return read(file, in, line -> new BatchItem(form.bytes(line), ByteString.EMPTY));
+    }
+
+    /** From a file with a key, a tab and a value on each line; {@code -} is standard input. */
+    public static List<BatchItem> readPairs(Path file, InputStream in, KeyForm form) throws IOException {
+        return read(file, in, line -> {
+            int tab = line.indexOf('\t');
+            refuse(tab < 0, "there is no tab between key and value");
+            return new BatchItem(form.bytes(line.substring(0, tab)), ByteString.copyFromUtf8(line.substring(tab + 1)));
+        });
+    }
+
+    private static List<BatchItem> read(Path file, InputStream in, Function<String, BatchItem> parse) throws IOException {
+        ByteString bytes = ByteString.copyFrom(bytes(file, in));
+        refuse(bytes.size() > MAX_FILE_BYTES, "the input has more than 16 MiB; split it, or use dotkv load");
+        refuse(!bytes.isValidUtf8(), "the input is not UTF-8; use --raw-key for binary keys");
+        List<BatchItem> items = new ArrayList<>();
+        int number = 0;
+        for (String line : Splitter.onPattern("\r?\n").split(bytes.toStringUtf8())) {
+            number++;
+            if (line.isEmpty()) {
+                continue;
+            }
+            refuse(number > MAX_LINES, "the input has more than " + MAX_LINES + " lines; split it, or use dotkv load");
+            try {
+                items.add(parse.apply(line));
+            } catch (UsageException wrong) {
+                throw new UsageException("line " + number + ": " + wrong.getMessage());
+            }
+        }
+        return items;
+    }
+
+    private static byte[] bytes(Path file, InputStream in) throws IOException {
+        if (file.toString().equals("-")) {
+            return in.readNBytes(MAX_FILE_BYTES + 1);
+        }
+        FileErrors.reading(file).ifPresent(why -> refuse(true, why));
+        try (InputStream content = Files.newInputStream(file)) {
+            return content.readNBytes(MAX_FILE_BYTES + 1);
+        }
+    }
+}
