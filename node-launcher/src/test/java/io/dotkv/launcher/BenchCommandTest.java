@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,17 @@ class BenchCommandTest extends CommandTest {
         assertThat(json.getFieldsOrThrow("latencyMillis").getStructValue().getFieldsMap())
                 .containsKeys("p50", "p95", "p99", "p99.9", "max");
         assertThat(cluster.store.size()).as("its keys are removed").isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"put", "get"})
+    void batchesAreComparedWithSingleCalls(String workload) {
+        Run bench = expect(0, "bench --batch 10 --key-count 20 --warmup 0 --operations 30 -o json --workload", workload);
+
+        for (String mode : List.of("batch", "concurrent", "sequential")) {
+            assertThat(bench.out()).contains("\"" + mode + "\":{\"operations\":3,");
+        }
+        assertThat(cluster.store.size()).isZero();
     }
 
     @Test

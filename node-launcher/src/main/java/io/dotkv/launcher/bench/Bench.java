@@ -4,6 +4,7 @@ import io.dotkv.launcher.client.Channels;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.Route;
 import io.dotkv.proto.replication.v1.PipelineRequest;
+import io.grpc.Channel;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
@@ -53,6 +54,12 @@ final class Bench implements AutoCloseable {
     Map<String, Long> removeKeys() throws InterruptedException {
         Operations operations = new Operations(settings, 0, new BitSet());
         return runAll(written.stream().mapToObj(operations::delete));
+    }
+
+    /** A comparison of batches with single calls. {@link #removeKeys} also deletes its keys. */
+    BatchBench batches(int size, List<Endpoint> endpoints, long seed) {
+        List<Channel> targets = endpoints.stream().<Channel>map(channels::to).toList();
+        return new BatchBench(settings, size, targets, new Operations(settings, seed, written), this::isCutShort);
     }
 
     int keysPut() {

@@ -134,6 +134,13 @@ public final class BenchCommand extends ConsoleCommand {
     private boolean floor;
 
     @Option(
+            names = "--batch",
+            paramLabel = "KEYS",
+            description = "Compare one batch of so many keys with as many single calls, concurrent and sequential. "
+                    + "Requires --workload get or put. --in-flight and --path then apply only to preload and cleanup.")
+    private @Nullable Integer batch;
+
+    @Option(
             names = {"-o", "--output"},
             paramLabel = "FORM",
             description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
@@ -151,6 +158,11 @@ public final class BenchCommand extends ConsoleCommand {
         check(
                 seconds >= 1 && warmUp >= 0 && operations >= 1 && (progress == null || progress >= 1),
                 "--seconds, --operations and --progress are at least 1, --warmup at least 0");
+        if (batch != null) {
+            check(batch >= 1 && batch <= 1000, "--batch is 1 to 1000");
+            check(workload == Workload.GET || workload == Workload.PUT, "--batch requires --workload get or put");
+            check(!floor && pids.isEmpty() && progress == null, "--batch excludes --floor, --pids and --progress");
+        }
         Optional<Program> program = Program.running();
         if (floor && program.isEmpty()) {
             console.say("--floor starts further processes of dotkv, and its start script was not found.");
@@ -170,6 +182,13 @@ public final class BenchCommand extends ConsoleCommand {
         if (workload != Workload.PUT && !noPreload && !preload(bench)) {
             var _ = removeKeys(bench);
             return ExitCode.UNAVAILABLE;
+        }
+        if (batch != null) {
+            BatchBench batches = bench.batches(batch, endpoint.all(), SEED);
+            console.say("measuring three modes, each for " + seconds + " s after " + warmUp + " s of warming up.");
+            boolean succeeded = batches.run();
+            batches.print(output, console.out());
+            return removeKeys(bench) && succeeded ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }
         console.say("measuring for at most " + seconds + " s after " + warmUp + " s of warming up.");
         BenchResult real = bench.run(SEED, pids, progress());
