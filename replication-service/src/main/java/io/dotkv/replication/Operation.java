@@ -1,9 +1,9 @@
 package io.dotkv.replication;
 
-import io.dotkv.storage.ScanRange;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.Mutation;
+import io.dotkv.storage.ScanRange;
 import java.util.Optional;
 
 /** An operation that a client can request. Deadlines are monotonic nanoseconds of this process. */

@@ -1,8 +1,9 @@
 package io.dotkv.storage;
 
-import java.util.Comparator;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import java.util.Comparator;
+
 /**
  * The bounds and the direction of a scan. The bounds select the same keys in both directions.
  *

@@ -3,8 +3,8 @@ package io.dotkv.replication.grpc;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory of all pipelines and batches for answers that clients have not received yet. Small answers always fit, and
- * those of writes are small: what was done is always told. Any thread.
+ * Limits the memory of all pipelines and batches for answers that clients have not received yet. Small answers always
+ * fit, and those of writes are small: what was done is always told. Any thread.
  */
 final class AnswerRoom {
     private static final int SMALL_BYTES = 16 << 10;

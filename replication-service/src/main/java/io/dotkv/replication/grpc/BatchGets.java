@@ -1,15 +1,16 @@
 package io.dotkv.replication.grpc;
 
-import java.util.List;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.grpc.codec.StatusTable;
-import java.util.ArrayList;
-import java.util.Collections;
-import io.dotkv.replication.grpc.codec.BatchCodec;
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.GetResult;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.grpc.codec.BatchCodec;
+import io.dotkv.replication.grpc.codec.StatusTable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
 /** The results of a batch of gets. Each get has a short failure until a result that fits replaces it. */
 final class BatchGets implements BatchResults<GetResponse, GetManyResponse> {
     /** Only the first result may make an answer larger. */

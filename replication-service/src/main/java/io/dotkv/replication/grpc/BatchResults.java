@@ -1,7 +1,8 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.replication.grpc.codec.FailureException;
 import com.google.rpc.Status;
+import io.dotkv.replication.grpc.codec.FailureException;
+
 /**
  * Collects the results of a batch, in any order. An exception ends the whole call. One thread at a time.
  *

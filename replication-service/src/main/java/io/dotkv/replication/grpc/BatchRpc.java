@@ -1,8 +1,5 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.replication.grpc.codec.FailureException;
-import java.util.function.BiConsumer;
-import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.CombineSetsResponse;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
@@ -19,6 +16,10 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ReadResponse;
+import io.dotkv.replication.grpc.codec.BatchCodec;
+import io.dotkv.replication.grpc.codec.FailureException;
+import java.util.function.BiConsumer;
+
 /** One call for many keys. It runs the service's operations for single keys, all with the same deadline. */
 record BatchRpc(ReplicationGrpcService service, AnswerRoom.Share room, long deadlineNanos) {
     void getMany(GetManyRequest request, RpcAnswer<GetManyResponse> answer) {

@@ -1,21 +1,21 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.replication.grpc.codec.FailureException;
-import java.util.function.BiConsumer;
-import java.util.Map;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.replication.Failure;
-import io.dotkv.wire.SerialTask;
-import java.util.concurrent.CompletableFuture;
-import java.util.TreeMap;
-import io.dotkv.replication.grpc.codec.StatusTable;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.slf4j.Logger;
-import com.google.rpc.Status;
 import com.google.protobuf.Message;
+import com.google.rpc.Status;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.grpc.codec.StatusTable;
+import io.dotkv.wire.SerialTask;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the operations of one batch, with limits on the number and the request bytes in flight. Operations end on any

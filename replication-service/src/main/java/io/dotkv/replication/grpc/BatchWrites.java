@@ -1,13 +1,6 @@
 package io.dotkv.replication.grpc;
 
-import java.util.List;
-import java.util.function.Function;
-import io.dotkv.replication.WriteResult;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.grpc.codec.StatusTable;
-import java.util.ArrayList;
-import java.util.Collections;
-import io.dotkv.replication.grpc.codec.BatchCodec;
+import com.google.protobuf.Message;
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.DeleteManyResponse;
 import io.dotkv.proto.replication.v1.DeleteResponse;
@@ -15,7 +8,14 @@ import io.dotkv.proto.replication.v1.DeleteResult;
 import io.dotkv.proto.replication.v1.PutManyResponse;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.PutResult;
-import com.google.protobuf.Message;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.grpc.codec.BatchCodec;
+import io.dotkv.replication.grpc.codec.StatusTable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * The results of a batch of writes. The result of a write that began is never dropped. Instead, no further write begins

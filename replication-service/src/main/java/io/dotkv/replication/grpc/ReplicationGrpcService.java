@@ -1,21 +1,20 @@
 package io.dotkv.replication.grpc;
 
 import static io.dotkv.replication.grpc.RpcAnswer.unary;
+
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.CombineSetsResponse;
-import io.dotkv.proto.replication.v1.DeleteManyRequest;
-import io.dotkv.proto.replication.v1.DeleteManyResponse;
-import io.dotkv.proto.replication.v1.GetManyRequest;
-import io.dotkv.proto.replication.v1.GetManyResponse;
-import io.dotkv.proto.replication.v1.PutManyRequest;
-import io.dotkv.proto.replication.v1.PutManyResponse;
-import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.ConvergeResponse;
+import io.dotkv.proto.replication.v1.DeleteManyRequest;
+import io.dotkv.proto.replication.v1.DeleteManyResponse;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResponse;
 import io.dotkv.proto.replication.v1.ExplainRequest;
 import io.dotkv.proto.replication.v1.ExplainResponse;
+import io.dotkv.proto.replication.v1.GetManyRequest;
+import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.proto.replication.v1.GetPullsRequest;
 import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.proto.replication.v1.GetRequest;
@@ -24,6 +23,8 @@ import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.proto.replication.v1.PullNowRequest;
 import io.dotkv.proto.replication.v1.PullNowResponse;
+import io.dotkv.proto.replication.v1.PutManyRequest;
+import io.dotkv.proto.replication.v1.PutManyResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReadRequest;

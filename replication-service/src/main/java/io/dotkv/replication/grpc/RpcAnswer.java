@@ -1,9 +1,9 @@
 package io.dotkv.replication.grpc;
 
+import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.grpc.protobuf.StatusProto;
-import com.google.rpc.Status;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -1,13 +1,6 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.replication.grpc.codec.FailureException;
-import io.dotkv.replication.Portion;
-import java.util.Map;
-import java.util.List;
-import io.dotkv.replication.Failure;
-import java.util.TreeMap;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.CombineSetsResponse;
@@ -16,6 +9,14 @@ import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ReadResponse;
 import io.dotkv.proto.replication.v1.SetOperand;
 import io.dotkv.proto.replication.v1.SetValue;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.Portion;
+import io.dotkv.replication.grpc.codec.FailureException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
 /** Combines sets as their reads end. It records for each element which of the sets have it. */
 final class SetCombination implements BatchResults<ReadResponse, CombineSetsResponse> {
     private static final long MAX_INPUT_BYTES = 16 << 20;

@@ -1,6 +1,5 @@
 package io.dotkv.replication.request;
 
-import java.util.Comparator;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -17,6 +16,7 @@ import io.dotkv.storage.RowPage;
 import io.dotkv.storage.RowPage.KeyedRow;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

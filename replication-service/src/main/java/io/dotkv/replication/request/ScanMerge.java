@@ -1,6 +1,5 @@
 package io.dotkv.replication.request;
 
-import java.util.Comparator;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
@@ -9,6 +8,7 @@ import io.dotkv.storage.RowPage;
 import io.dotkv.storage.RowPage.KeyedRow;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.storage.ScanRange;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -16,6 +15,7 @@ import io.dotkv.replication.Failure;
 import io.dotkv.replication.Failure.Reason;
 import io.dotkv.replication.PageToken;
 import io.dotkv.storage.Mutation;
+import io.dotkv.storage.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -1,15 +1,8 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.replication.grpc.codec.FailureException;
-import java.util.function.BiConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.PutManyResponse;
@@ -17,6 +10,15 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.PutResult;
 import io.dotkv.proto.replication.v1.WriteOutcome;
+import io.dotkv.replication.grpc.codec.FailureException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+
 class BatchRunTest {
     private final AnswerRoom room = new AnswerRoom(1 << 20);
     private final List<CompletableFuture<PutResponse>> started = new ArrayList<>();

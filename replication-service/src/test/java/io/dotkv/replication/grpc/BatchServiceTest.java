@@ -1,19 +1,9 @@
 package io.dotkv.replication.grpc;
 
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.AutoClose;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.IntStream;
-import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Tag;
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
+
+import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
@@ -28,11 +18,23 @@ import io.dotkv.proto.replication.v1.PutManyRequest;
 import io.dotkv.proto.replication.v1.PutManyResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResult;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
 import io.dotkv.proto.replication.v1.SetChange;
 import io.dotkv.proto.replication.v1.SetOperand;
 import io.dotkv.proto.replication.v1.SetOperation;
 import io.dotkv.proto.replication.v1.SetValue;
 import io.dotkv.proto.replication.v1.UpdateRequest;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** Batches and set operations on one real node. */
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

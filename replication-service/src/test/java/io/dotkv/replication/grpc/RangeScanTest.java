@@ -1,32 +1,33 @@
 package io.dotkv.replication.grpc;
 
-import org.junit.jupiter.api.TestInstance;
-import io.dotkv.replication.WriteResult;
-import org.junit.jupiter.api.BeforeAll;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.Operation;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Optional;
-import io.dotkv.replication.Consistency;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import com.google.protobuf.ByteString;
-import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.List;
+import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.Entry;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
-import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
+import io.dotkv.replication.Consistency;
+import io.dotkv.replication.Operation;
+import io.dotkv.replication.WriteResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scans with bounds and a direction on one real node, which also has an internal row. */
 @Tag("integration")

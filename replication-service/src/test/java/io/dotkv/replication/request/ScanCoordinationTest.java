@@ -1,7 +1,5 @@
 package io.dotkv.replication.request;
 
-import java.util.Comparator;
-import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.layout.Layout;
@@ -27,10 +25,12 @@ import io.dotkv.storage.Outcome;
 import io.dotkv.storage.Refusal;
 import io.dotkv.storage.RowPage;
 import io.dotkv.storage.RowPage.KeyedRow;
+import io.dotkv.storage.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

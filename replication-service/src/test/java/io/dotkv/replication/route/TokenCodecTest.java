@@ -1,6 +1,5 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -14,6 +13,7 @@ import io.dotkv.replication.ContextToken;
 import io.dotkv.replication.Failure.Reason;
 import io.dotkv.replication.PageToken;
 import io.dotkv.replication.route.TokenCodec.RefusedException;
+import io.dotkv.storage.ScanRange;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.dotkv.storage.rocksdb;
 
-import java.util.Arrays;
 import io.dotkv.storage.engine.Cursor;
+import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,5 @@
 package io.dotkv.storage.grpc;
 
-import io.dotkv.storage.ScanRange;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -28,6 +27,7 @@ import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.Refusal;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.RowPage;
+import io.dotkv.storage.ScanRange;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.HeldPartition;
 import io.dotkv.storage.assignment.ReleasedPartition;

@@ -1,6 +1,5 @@
 package io.dotkv.storage.shard;
 
-import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
@@ -15,6 +14,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.storage.Refusal;
+import io.dotkv.storage.ScanRange;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.MemoryEngine;
 import io.dotkv.storage.replica.KeyLimits;

@@ -1,11 +1,12 @@
 package io.dotkv.replication.grpc.codec;
 
-import io.dotkv.replication.Portion;
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.Failure;
 import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.SetOperation;
+import io.dotkv.replication.Portion;
+
 /** Checks the limits of requests for many keys. Their single operations are checked when they begin. Any thread. */
 public final class BatchCodec {
     private static final int MAX_KEYS = 1_000;

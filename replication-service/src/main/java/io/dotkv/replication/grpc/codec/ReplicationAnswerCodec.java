@@ -1,6 +1,5 @@
 package io.dotkv.replication.grpc.codec;
 
-import io.dotkv.proto.replication.v1.ScanRequest;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
@@ -16,6 +15,7 @@ import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.Presence;
 import io.dotkv.proto.replication.v1.PutResponse;
+import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
 import io.dotkv.proto.replication.v1.UpdateResponse;
 import io.dotkv.proto.replication.v1.Value;

@@ -1,6 +1,5 @@
 package io.dotkv.replication.grpc.codec;
 
-import io.dotkv.storage.ScanRange;
 import com.google.common.primitives.Booleans;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
@@ -20,6 +19,7 @@ import io.dotkv.replication.Operation;
 import io.dotkv.replication.PageToken;
 import io.dotkv.replication.Portion;
 import io.dotkv.storage.Mutation;
+import io.dotkv.storage.ScanRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

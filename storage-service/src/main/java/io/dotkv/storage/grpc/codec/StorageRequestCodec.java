@@ -1,6 +1,5 @@
 package io.dotkv.storage.grpc.codec;
 
-import io.dotkv.storage.ScanRange;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -18,6 +17,7 @@ import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.Partitioning;
 import io.dotkv.storage.Requests;
+import io.dotkv.storage.ScanRange;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.HeldPartition;
 import io.dotkv.storage.assignment.ReleasedPartition;

@@ -1,15 +1,15 @@
 package io.dotkv.storage.replica.store;
 
-import java.util.Comparator;
-import io.dotkv.storage.ScanRange;
 import com.google.common.collect.Comparators;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.storage.ScanRange;
 import io.dotkv.storage.engine.Cursor;
 import io.dotkv.storage.engine.View;
 import java.util.Arrays;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,27 +1,29 @@
 package io.dotkv.storage.replica.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.HexFormat;
-import io.dotkv.storage.replica.CountingView;
-import java.util.stream.Stream;
-import io.dotkv.kernel.ports.SeededRandom;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.dotkv.storage.rocksdb.RocksEngine;
-import java.nio.file.Path;
+
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.kernel.Key;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Tag;
-import io.dotkv.storage.engine.MemoryEngine;
-import io.dotkv.storage.engine.Engine;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.PartitionId;
-import java.util.List;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.ScanRange;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.engine.MemoryEngine;
+import io.dotkv.storage.replica.CountingView;
+import io.dotkv.storage.rocksdb.RocksEngine;
+import io.dotkv.storage.rocksdb.RocksSettings;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Compares scans with a sorted set, on both engines. */
 @Tag("integration")
 class RowFinderModelTest {

@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica.store;
 
-import io.dotkv.storage.ScanRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Actor;
@@ -13,6 +12,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.storage.ScanRange;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.MemoryEngine;
 import java.nio.charset.StandardCharsets;
