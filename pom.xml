@@ -33,6 +33,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <test.heap>1g</test.heap>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
     <grpc.version>1.83.0</grpc.version>
@@ -342,7 +343,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${jvm.flags} -ea -Xmx1g</argLine>
+          <argLine>${jvm.flags} -ea -Xmx${test.heap}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
         </configuration>

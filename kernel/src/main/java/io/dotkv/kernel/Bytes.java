@@ -46,6 +46,13 @@ public final class Bytes implements Comparable<Bytes> {
         return length <= array.length && Arrays.equals(array, 0, length, prefix.array, 0, length);
     }
 
+    /** These bytes, followed by the others. */
+    public Bytes concat(Bytes more) {
+        byte[] both = Arrays.copyOf(array(), length() + more.length());
+        System.arraycopy(more.array(), 0, both, length(), more.length());
+        return wrap(both);
+    }
+
     @Override
     public int compareTo(Bytes other) {
         return Arrays.compareUnsigned(array, other.array);

@@ -1,6 +1,7 @@
 package io.dotkv.kernel;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A change of one row, as it travels between replicas: what a mutation did, a row that repairs a stale replica, or a
@@ -11,8 +12,9 @@ import java.util.List;
  * @param leaves the leaves it brings, in ascending order of dot
  * @param context what it covers; contains the dots of its leaves and its events
  * @param events the events whose whole effect is in this delta: the receiver's clock takes exactly these and no other
+ * @param history the row that records this write in the history of its key, which is applied with it
  */
-public record Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events) {
+public record Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events, Optional<Delta> history) {
     public Delta {
         leaves = List.copyOf(leaves);
         events = List.copyOf(events);
@@ -32,8 +34,31 @@ public record Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events
         }
     }
 
+    /** A delta without a record in the history. */
+    public Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events) {
+        this(key, leaves, context, events, Optional.empty());
+    }
+
+    public Delta withHistory(Delta record) {
+        return new Delta(key, leaves, context, events, Optional.of(record));
+    }
+
+    /** The same with leaves that expire at this time, unless it is 0. */
+    public Delta expiringAt(long millis) {
+        if (millis == 0) {
+            return this;
+        }
+        List<Leaf> expiring = leaves.stream()
+                .map(leaf -> new Leaf(leaf.dot(), leaf.path(), leaf.time(), leaf.payload(), millis))
+                .toList();
+        return new Delta(key, expiring, context, events, history);
+    }
+
     /** About how much memory it holds. */
     public long weightBytes() {
-        return Leaf.OVERHEAD_BYTES + key.bytes().length() + Leaf.weightBytes(leaves);
+        return Leaf.OVERHEAD_BYTES
+                + key.bytes().length()
+                + Leaf.weightBytes(leaves)
+                + (history.isPresent() ? history.get().weightBytes() : 0);
     }
 }

@@ -11,14 +11,24 @@ import java.util.List;
  * @param path the place inside the key; empty for a register
  * @param time when the coordinating replica took the write
  * @param payload the value
+ * @param expiresMillis from this wall time on nobody reads it, in milliseconds since 1970; 0 if it does not expire
  */
-public record Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload) {
+public record Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis) {
     /** About how much a leaf, a row or a delta takes in memory beside keys, paths and payloads. */
     static final int OVERHEAD_BYTES = 64;
 
     /** The order in which people see siblings: newest hybrid time first, the dot decides between equals. */
     public static final Comparator<Leaf> NEWEST_FIRST =
             Comparator.comparing(Leaf::time).thenComparing(Leaf::dot).reversed();
+
+    /** A leaf that does not expire. */
+    public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload) {
+        this(dot, path, time, payload, 0);
+    }
+
+    public boolean isExpiredAt(long wallMillis) {
+        return expiresMillis != 0 && expiresMillis <= wallMillis;
+    }
 
     /** The length of path and payload. */
     public long sizeBytes() {

@@ -53,6 +53,20 @@ public record Row(List<Leaf> leaves, DotSet context) {
         return Optional.empty();
     }
 
+    /** Without the leaves that have expired. They stay covered, like deleted ones. */
+    public Row liveAt(long wallMillis) {
+        for (Leaf leaf : leaves) {
+            if (leaf.isExpiredAt(wallMillis)) {
+                return new Row(
+                        leaves.stream()
+                                .filter(each -> !each.isExpiredAt(wallMillis))
+                                .toList(),
+                        context);
+            }
+        }
+        return this;
+    }
+
     /** The dots of the leaves. */
     public DotSet dots() {
         return dotsOf(leaves);

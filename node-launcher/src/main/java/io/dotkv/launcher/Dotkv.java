@@ -6,6 +6,7 @@ import io.dotkv.launcher.cli.CombineCommand;
 import io.dotkv.launcher.cli.CompletionCommand;
 import io.dotkv.launcher.cli.CountCommand;
 import io.dotkv.launcher.cli.DeleteCommand;
+import io.dotkv.launcher.cli.ExpireCommand;
 import io.dotkv.launcher.cli.ExplainCommand;
 import io.dotkv.launcher.cli.Failures;
 import io.dotkv.launcher.cli.GetCommand;
@@ -13,6 +14,7 @@ import io.dotkv.launcher.cli.PutCommand;
 import io.dotkv.launcher.cli.ReadCommand;
 import io.dotkv.launcher.cli.ScanCommand;
 import io.dotkv.launcher.cli.ScrubCommand;
+import io.dotkv.launcher.cli.TtlCommand;
 import io.dotkv.launcher.cli.UpdateCommand;
 import io.dotkv.launcher.cli.cluster.ClusterCommand;
 import io.dotkv.launcher.cli.cluster.ClusterConvergeCommand;
@@ -21,6 +23,8 @@ import io.dotkv.launcher.cli.cluster.ClusterLeaveCommand;
 import io.dotkv.launcher.cli.cluster.ClusterNodesCommand;
 import io.dotkv.launcher.cli.cluster.ClusterRemoveCommand;
 import io.dotkv.launcher.cli.cluster.ClusterStatusCommand;
+import io.dotkv.launcher.cli.feed.HistoryCommand;
+import io.dotkv.launcher.cli.feed.WatchCommand;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.UsageException;
@@ -29,6 +33,10 @@ import io.dotkv.launcher.cli.move.ClusterPlanCommand;
 import io.dotkv.launcher.cli.move.ClusterRebalanceCommand;
 import io.dotkv.launcher.cli.move.ClusterReplicasCommand;
 import io.dotkv.launcher.cli.move.ClusterSetCommand;
+import io.dotkv.launcher.cli.strict.LeaseCommand;
+import io.dotkv.launcher.cli.strict.LockCommand;
+import io.dotkv.launcher.cli.strict.NextCommand;
+import io.dotkv.launcher.cli.strict.StrictCommand;
 import io.dotkv.launcher.cli.transfer.DumpCommand;
 import io.dotkv.launcher.cli.transfer.LoadCommand;
 import io.dotkv.launcher.demo.DemoCommand;
@@ -101,6 +109,15 @@ public final class Dotkv implements Runnable {
                 .addSubcommand(new UpdateCommand(console))
                 .addSubcommand(new ReadCommand(console))
                 .addSubcommand(new CombineCommand(console))
+                .addSubcommand(new TtlCommand(console))
+                .addSubcommand(new ExpireCommand.Change(console))
+                .addSubcommand(new ExpireCommand.Remove(console))
+                .addSubcommand(new WatchCommand(console))
+                .addSubcommand(new HistoryCommand(console))
+                .addSubcommand(StrictCommand.of(console))
+                .addSubcommand(new NextCommand(console))
+                .addSubcommand(new LockCommand(console))
+                .addSubcommand(new LeaseCommand(console))
                 .addSubcommand(cluster(console))
                 .addSubcommand(new LoadCommand(console))
                 .addSubcommand(new DumpCommand(console))

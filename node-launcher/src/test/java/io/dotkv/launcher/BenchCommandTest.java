@@ -41,7 +41,8 @@ class BenchCommandTest extends CommandTest {
     @ParameterizedTest
     @CsvSource({"put", "get"})
     void batchesAreComparedWithSingleCalls(String workload) {
-        Run bench = expect(0, "bench --batch 10 --key-count 20 --warmup 0 --operations 30 -o json --workload", workload);
+        Run bench =
+                expect(0, "bench --batch 10 --key-count 20 --warmup 0 --operations 30 -o json --workload", workload);
 
         for (String mode : List.of("batch", "concurrent", "sequential")) {
             assertThat(bench.out()).contains("\"" + mode + "\":{\"operations\":3,");

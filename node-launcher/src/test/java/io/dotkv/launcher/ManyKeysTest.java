@@ -31,13 +31,18 @@ class ManyKeysTest extends CommandTest {
 
     @Test
     void aFileIsSentInSeveralBatches(@TempDir Path folder) throws IOException {
-        List<String> keys = IntStream.range(0, 250).mapToObj(number -> "k" + number).toList();
+        List<String> keys =
+                IntStream.range(0, 250).mapToObj(number -> "k" + number).toList();
         String keyFile = Files.write(folder.resolve("keys"), keys).toString();
         String pairs = keys.stream().map(key -> key + "\t" + key + "\r\n").collect(Collectors.joining());
 
-        assertThat(Run.withInput(ByteString.copyFromUtf8(pairs + "no tab"), "put", "--pairs", "-", at).err()).contains("line 251");
+        assertThat(Run.withInput(ByteString.copyFromUtf8(pairs + "no tab"), "put", "--pairs", "-", at)
+                        .err())
+                .contains("line 251");
         assertThat(cluster.store.size()).isZero();
-        assertThat(Run.withInput(ByteString.copyFromUtf8(pairs), "put", "--pairs", "-", at).exitCode()).isZero();
+        assertThat(Run.withInput(ByteString.copyFromUtf8(pairs), "put", "--pairs", "-", at)
+                        .exitCode())
+                .isZero();
         assertThat(expect(0, "get -o raw --keys", keyFile).out()).isEqualTo(String.join("\n", keys) + "\n");
         expect(0, "delete --keys", keyFile);
         assertThat(cluster.store.size()).isZero();
@@ -102,7 +107,8 @@ class ManyKeysTest extends CommandTest {
         FakeReplication node = cluster.node(1).replication;
         expect(0, "put b v");
 
-        assertThat(expect(0, "scan --from a --to c --reverse --keys-only").out()).isEqualTo("b\n");
+        assertThat(expect(0, "scan --from a --to c --reverse --keys-only").out())
+                .isEqualTo("b\n");
         assertThat(node.lastScan.getRawStart().toStringUtf8()).isEqualTo("a");
         assertThat(node.lastScan.getRawEnd().toStringUtf8()).isEqualTo("c");
         assertThat(node.lastScan.getReverse() && node.lastScan.getKeysOnly()).isTrue();

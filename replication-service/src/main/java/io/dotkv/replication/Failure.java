@@ -23,6 +23,12 @@ public record Failure(Reason reason, String message) {
         TOO_MANY_SIBLINGS,
         /** The content of the key does not allow the change: a counter would overflow, or the key is full. */
         CHANGE_IMPOSSIBLE,
+        /** The values of the key are not what the put expects. */
+        CONDITION_FAILED,
+        /** The lease has expired, was revoked, or was never granted. */
+        LEASE_NOT_FOUND,
+        /** The history of the key is not kept, or not for so long. */
+        NO_HISTORY,
         /** The key holds data of a type that this version does not know. */
         UNKNOWN_TYPE,
         /** No cluster has formed yet. */

@@ -27,6 +27,12 @@
  *       {@link io.dotkv.replication.grpc.LayoutHeader},
  *       {@link io.dotkv.replication.grpc.PossibleAge}, {@link io.dotkv.replication.grpc.codec.ContentCodec} and
  *       {@link io.dotkv.replication.grpc.codec.RequestIds}
+ * <li><b>Strict keys.</b> {@link io.dotkv.replication.strict.StrictKeys}, {@link io.dotkv.replication.paxos.Result},
+ *   {@link io.dotkv.replication.paxos.Chosen}, served by {@link io.dotkv.replication.grpc.strict.StrictGrpcService},
+ *   {@link io.dotkv.replication.grpc.strict.LockGrpcService}.
+ * <li><b>Feeds.</b> {@link io.dotkv.replication.feed.Feeds}, {@link io.dotkv.replication.feed.Watch},
+ *   {@link io.dotkv.replication.feed.Feed}, {@link io.dotkv.replication.feed.FeedBatch}, served by
+ *   {@link io.dotkv.replication.grpc.feed.FeedGrpcService}.
  * </ol>
  */
 @NullMarked

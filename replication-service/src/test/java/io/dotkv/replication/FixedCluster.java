@@ -8,6 +8,7 @@ import io.dotkv.cluster.Health;
 import io.dotkv.cluster.Member;
 import io.dotkv.cluster.layout.Formation;
 import io.dotkv.cluster.register.state.ClusterState;
+import io.dotkv.cluster.register.state.MemberChange;
 import io.dotkv.cluster.register.state.StateChange;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -18,9 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A cluster that has formed, as its first node sees it. All members are alive, and nothing changes. */
+/** A cluster that has formed, as its first node sees it. All members are alive, and only its boot changes. */
 public final class FixedCluster implements Cluster {
-    private final ClusterView view;
+    private volatile ClusterView view;
+    private volatile Consumer<ClusterView> watcher = changed -> {};
 
     public FixedCluster(int partitions, List<NodeId> nodes) {
         Addresses nowhere = new Addresses(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -44,12 +46,20 @@ public final class FixedCluster implements Cluster {
 
     @Override
     public Subscription watch(Consumer<ClusterView> listener) {
+        watcher = listener;
         listener.accept(view);
         return () -> {};
     }
 
     @Override
     public CompletionStage<AgreedBoot> boot(BootRequest request) {
+        StateChange boot = new MemberChange.Boot(
+                view.self(), view.self().name(), 0, request.life(), request.storageId(), request.above());
+        ClusterState booted = ((StateChange.Outcome.Changed)
+                        boot.apply(view.agreement().orElseThrow().state()))
+                .state();
+        view = new ClusterView(view.self(), view.members().size(), Optional.of(Agreement.of(booted)), view.members());
+        watcher.accept(view);
         return CompletableFuture.completedFuture(new AgreedBoot(request.above() + 1, 0));
     }
 

@@ -100,6 +100,7 @@ final class FinalStateReader {
                     Bytes.EMPTY,
                     List.of(Bytes.EMPTY),
                     ALL_ROWS,
+                    Long.MAX_VALUE,
                     deadlineNanos);
             return storage.digest(request)
                     .thenApply(outcome -> outcome instanceof Outcome.Done<Digests>(Digests done)

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The seeds that failed earlier. They run before all others, for ever: the resource {@code seeds.txt} has a line for
@@ -14,11 +15,7 @@ public final class KnownSeeds {
     private KnownSeeds() {}
 
     /** A seed that failed once, under the options that it failed with. */
-    public record Known(long seed, boolean dataLoss, String found) {
-        public RunOptions options() {
-            return dataLoss ? RunOptions.defaults().withDataLoss() : RunOptions.defaults();
-        }
-    }
+    public record Known(long seed, RunOptions options, String found) {}
 
     public static List<Known> all() {
         try (InputStream stream = KnownSeeds.class.getResourceAsStream("seeds.txt")) {
@@ -37,6 +34,14 @@ public final class KnownSeeds {
 
     private static Known known(String line) {
         String[] words = line.split(" ", 3);
-        return new Known(Long.parseLong(words[1]), words[0].equals("data-loss"), words[2]);
+        String[] kinds = words[0].split(",", 2);
+        RunOptions options =
+                kinds[0].equals("data-loss") ? RunOptions.defaults().withDataLoss() : RunOptions.defaults();
+        return new Known(
+                Long.parseLong(words[1]),
+                kinds.length == 1
+                        ? options
+                        : options.with(RunOptions.Workload.valueOf(kinds[1].toUpperCase(Locale.ROOT))),
+                words[2]);
     }
 }

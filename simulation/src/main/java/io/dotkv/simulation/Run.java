@@ -2,10 +2,18 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.workload.CheckedClients;
+import io.dotkv.simulation.workload.ClientPorts;
+import io.dotkv.simulation.workload.ExpiryClient;
+import io.dotkv.simulation.workload.FeedConsumer;
+import io.dotkv.simulation.workload.StrictClients;
+import io.dotkv.storage.feed.FeedFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,6 +29,7 @@ public final class Run {
     private final RunProfile shape;
     private final World world;
     private final List<SimulatedClient> clients = new ArrayList<>();
+    private final List<CheckedClients> others;
     private final AtomicLong tasks;
     private final WorldDriver driver;
 
@@ -34,6 +43,26 @@ public final class Run {
         for (int number = 1; number <= shape.clients(); number++) {
             clients.add(new SimulatedClient("c" + number, world));
         }
+        this.others = switch (options.workload()) {
+            case BASIC -> List.of();
+            case STRICT -> List.of(new StrictClients(clientPorts()));
+            case FEEDS ->
+                List.of(
+                        new ExpiryClient(clientPorts()),
+                        new FeedConsumer(clientPorts(), FeedFilter.Mode.STATES),
+                        new FeedConsumer(clientPorts(), FeedFilter.Mode.EVENTS),
+                        new FeedConsumer(clientPorts(), FeedFilter.Mode.CAUSAL_EVENTS));
+        };
+    }
+
+    private ClientPorts clientPorts() {
+        return new ClientPorts(
+                world,
+                clients.getFirst().endpoint(),
+                world.nodes(),
+                world.random().fork(),
+                world.history(),
+                world.invariants()::violated);
     }
 
     /** Runs a seed. */
@@ -62,7 +91,7 @@ public final class Run {
             world.trace().event("", shape.toString());
             begin();
             disturb();
-            driver.rest();
+            finishOthers(driver.rest());
         } catch (RuntimeException | StackOverflowError | AssertionError e) {
             world.defect("an event ended with " + e + " at " + e.getStackTrace()[0]);
         }
@@ -87,6 +116,7 @@ public final class Run {
             driver.until(() -> WorldDriver.haveSettled(world.founders()), FORMING_NANOS);
         }
         clients.forEach(SimulatedClient::begin);
+        others.forEach(CheckedClients::begin);
     }
 
     private void disturb() {
@@ -95,6 +125,7 @@ public final class Run {
         world.calmDown();
         workThroughMoves();
         clients.forEach(SimulatedClient::end);
+        others.forEach(CheckedClients::end);
         driver.until(() -> clients.stream().allMatch(SimulatedClient::isIdle), LAST_REQUESTS_NANOS);
     }
 
@@ -105,6 +136,18 @@ public final class Run {
                 return;
             }
             driver.pass(World.SECOND);
+        }
+    }
+
+    private void finishOthers(FinalState rest) {
+        CompletableFuture<?> all = CompletableFuture.allOf(
+                others.stream().map(each -> each.finish(rest)).toArray(CompletableFuture<?>[]::new));
+        if (!all.isDone() && !driver.until(all::isDone, 2 * FORMING_NANOS)) {
+            world.invariants()
+                    .violated(Violation.standsStill(
+                            "strict keys or feeds do not answer although the cluster is at rest"));
+        } else if (all.isDone()) {
+            all.join();
         }
     }
 }

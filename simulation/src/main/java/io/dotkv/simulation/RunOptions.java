@@ -14,25 +14,40 @@ import java.util.function.Consumer;
  * @param fittings what is put between the parts of each node
  * @param trace is told each line of the trace
  */
-public record RunOptions(OptionalInt nodes, boolean dataLoss, FaultHooks fittings, Optional<Consumer<String>> trace) {
+public record RunOptions(
+        OptionalInt nodes, boolean dataLoss, FaultHooks fittings, Optional<Consumer<String>> trace, Workload workload) {
+    /** Which clients there are besides those of plain values and data types. */
+    public enum Workload {
+        /** No others. */
+        BASIC,
+        /** Clients of strict keys. */
+        STRICT,
+        /** Consumers of each kind of feed, and keys that expire. All keys have a history. */
+        FEEDS
+    }
+
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */
     public static RunOptions defaults() {
-        return new RunOptions(OptionalInt.empty(), false, FaultHooks.NONE, Optional.empty());
+        return new RunOptions(OptionalInt.empty(), false, FaultHooks.NONE, Optional.empty(), Workload.BASIC);
     }
 
     public RunOptions withNodes(int count) {
-        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace);
+        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload);
     }
 
     public RunOptions withDataLoss() {
-        return new RunOptions(nodes, true, fittings, trace);
+        return new RunOptions(nodes, true, fittings, trace, workload);
     }
 
     public RunOptions withFittings(FaultHooks other) {
-        return new RunOptions(nodes, dataLoss, other, trace);
+        return new RunOptions(nodes, dataLoss, other, trace, workload);
     }
 
     public RunOptions withTrace(Consumer<String> reader) {
-        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader));
+        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload);
+    }
+
+    public RunOptions with(Workload other) {
+        return new RunOptions(nodes, dataLoss, fittings, trace, other);
     }
 }

@@ -1,10 +1,12 @@
 package io.dotkv.simulation;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.ScrubSettings;
 import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.storage.feed.Retention;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.replica.KeyLimits;
 import io.dotkv.storage.replica.ReplicaSettings;
@@ -12,6 +14,7 @@ import io.dotkv.storage.shard.ShardSettings;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The properties of a run that its seed determines: the size of the cluster, the requests of clients, and the rates of
@@ -51,6 +54,8 @@ public record RunProfile(
         LayoutChanges layout) {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
+    private static final Retention EVERYTHING =
+            new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, Duration.ofDays(7).toMillis())));
 
     static RunProfile draw(RandomSource random, RunOptions options) {
         int nodes = options.nodes().orElse(3 + random.nextInt(5));
@@ -182,7 +187,11 @@ public record RunProfile(
                 new StorageSettings.Threads(shards, 4),
                 new ShardSettings(!periodic, 256, 1 << 20, Duration.ofMinutes(1)),
                 // Short logs make full answers, and with one row in a message these are interrupted.
-                new ReplicaSettings(limits, logRetention, logRetention < 40 ? 1 : 64 << 10),
+                new ReplicaSettings(
+                        limits,
+                        logRetention,
+                        logRetention < 40 ? 1 : 64 << 10,
+                        options.workload() == RunOptions.Workload.FEEDS ? EVERYTHING : Retention.NONE),
                 Duration.ofSeconds(1),
                 1 << 20);
     }

@@ -28,6 +28,7 @@ final class WorldDriver {
     private static final long SETTLE_NANOS = 5 * World.SECOND;
 
     private static final long QUIET_NANOS = 5 * World.SECOND;
+    private static final int LATE_EVENTS = 10;
     private static final long LOOK_NANOS = World.SECOND / 2;
     /** In one virtual second. Thirty nodes have some thousands; a run with so many goes in circles. */
     private static final long MOST_TASKS = 1_000_000;
@@ -45,20 +46,24 @@ final class WorldDriver {
     }
 
     /** Lets the cluster come to rest, and looks whether everything is as promised. */
-    void rest() {
+    FinalState rest() {
         FinalState rest = settle();
         if (isAtRest(rest)) {
             world.quiet();
             pass(QUIET_NANOS);
-            if (!isAtRest(look())) {
-                // A replica has settled the tries of a write late, and others have still to fetch that event.
-                settle();
-            }
             rest = FinalStateReader.read(world, this::pass, true);
+            // A replica has settled the tries of a write, or removed a row of strict keys, and others have still to
+            // fetch that event.
+            for (int again = 0;
+                    again < LATE_EVENTS && !(isAtRest(rest) && isAtRest(look())) && isAtRest(settle());
+                    again++) {
+                rest = FinalStateReader.read(world, this::pass, true);
+            }
         }
         if (!world.isViolated()) {
             world.rested(rest);
         }
+        return rest;
     }
 
     /** Lets time pass until nothing is left to be done, or far too long. */

@@ -179,7 +179,8 @@ public final class MoveFaults {
                                                         clock.promises(),
                                                         clock.unnamed(),
                                                         placement,
-                                                        clock.resume()))
+                                                        clock.resume(),
+                                                        clock.fence()))
                                                 .toList())
                                         : outcome);
             }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -25,7 +26,7 @@ class RunTest {
     static Stream<KnownSeeds.Known> knownSeeds() {
         return Stream.concat(
                 // So that there is one while none has failed.
-                Stream.of(new KnownSeeds.Known(1, false, "nothing")), KnownSeeds.all().stream());
+                Stream.of(new KnownSeeds.Known(1, RunOptions.defaults(), "nothing")), KnownSeeds.all().stream());
     }
 
     @ParameterizedTest
@@ -39,6 +40,18 @@ class RunTest {
         LongStream.rangeClosed(1, 5)
                 .forEach(seed ->
                         assertHolds(WatchedRun.of(seed, RunOptions.defaults().withNodes(1))));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STRICT", "FEEDS"})
+    void everythingHoldsWithOtherWorkloads(RunOptions.Workload workload) {
+        RunOptions options = RunOptions.defaults().withDataLoss().with(workload);
+        for (long seed = 1; seed <= 40; seed++) {
+            assertThat(WatchedRun.of(seed, options).violations())
+                    .as("dotkv sim --data-loss --workload %s --seed %d", workload, seed)
+                    .isEmpty();
+        }
+        assertThat(Run.of(1, options).traceHash()).isEqualTo(Run.of(1, options).traceHash());
     }
 
     @Test

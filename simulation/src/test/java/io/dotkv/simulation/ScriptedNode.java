@@ -160,4 +160,16 @@ public final class ScriptedNode {
     public void pause(long nanos) {
         machine.endpoint().pause(nanos);
     }
+
+    /** The rows that its storage has under a prefix, also a reserved one. */
+    public List<RowPage.KeyedRow> rows(Bytes prefix) {
+        Outcome<RowPage> outcome = cluster.await(machine.storage()
+                .scan(new Requests.Scan(0, Bytes.EMPTY, prefix, Integer.MAX_VALUE, Set.of(), deadlineNanos())));
+        return ((Outcome.Done<RowPage>) outcome).value().rows();
+    }
+
+    /** Ten seconds from now, by its clock. */
+    public long deadlineNanos() {
+        return machine.clock().monotonicNanos() + 10 * SimulatedCluster.SECOND;
+    }
 }

@@ -12,6 +12,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.replication.ContextToken;
+import io.dotkv.replication.paxos.Result;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.NetworkProfile;
@@ -124,7 +125,8 @@ public final class SimulatedCluster implements AutoCloseable {
 
     private SimulatedCluster(Setup setup) {
         RandomSource random = new SeededRandom(7);
-        RunOptions options = new RunOptions(OptionalInt.empty(), false, setup.hooks, Optional.ofNullable(TRACE));
+        RunOptions options = new RunOptions(
+                OptionalInt.empty(), false, setup.hooks, Optional.ofNullable(TRACE), RunOptions.Workload.BASIC);
         world = new World(7, random, setup.profile(PARTITIONS), options);
         driver = new WorldDriver(world, new AtomicLong());
         nodes = world.nodes().stream().map(node -> new ScriptedNode(this, node)).toList();
@@ -292,5 +294,14 @@ public final class SimulatedCluster implements AutoCloseable {
 
     Map<String, ScriptedWrite> writes() {
         return writes;
+    }
+
+    /** The value of an operation on strict keys or feeds, which must succeed. */
+    public <T> T done(CompletionStage<Result<T>> stage) {
+        return switch (await(stage)) {
+            case Result.Done<T>(T value) -> value;
+            case Result.Failed<T> failed ->
+                throw new AssertionError(failed.failure().toString());
+        };
     }
 }

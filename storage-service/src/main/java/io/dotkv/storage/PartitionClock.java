@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param unnamed those of its events whose names it does not know and wants to be told, so that they are sent once more
  * @param placement the placement number that it knows durably: it refuses requests made under an older one
  * @param resume where an interrupted full answer can continue
+ * @param fence of a replica without a vote: the epoch of its boot. A donor first refuses all ballots from before
  */
 public record PartitionClock(
         PartitionId partition,
@@ -30,7 +31,8 @@ public record PartitionClock(
         List<Promise> promises,
         DotSet unnamed,
         long placement,
-        Optional<ResumePoint> resume) {
+        Optional<ResumePoint> resume,
+        long fence) {
     public PartitionClock {
         promises = List.copyOf(promises);
     }
@@ -44,7 +46,7 @@ public record PartitionClock(
             List<Promise> promises,
             DotSet unnamed,
             long placement) {
-        this(partition, clock, replica, voting, promises, unnamed, placement, Optional.empty());
+        this(partition, clock, replica, voting, promises, unnamed, placement, Optional.empty(), 0);
     }
 
     /** The clock of a replica that knows the names of all its events. */

@@ -4,6 +4,7 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.feed.HistoryRecord;
 
 /**
  * Assigns keys to partitions. The partition is the top bits of the first 64 bits of the 128-bit MurmurHash3 (x64
@@ -24,6 +25,9 @@ public record Partitioning(int partitions) {
     public PartitionId partitionOf(Key key) {
         if (partitions == 1) {
             return new PartitionId(0);
+        }
+        if (HistoryRecord.isRecord(key)) {
+            return new PartitionId(HistoryRecord.partitionOf(key) % partitions);
         }
         long hash = HASH.hashBytes(key.bytes().array()).asLong();
         return new PartitionId((int) (hash >>> (64 - Integer.numberOfTrailingZeros(partitions))));

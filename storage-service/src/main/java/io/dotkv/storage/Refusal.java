@@ -30,6 +30,8 @@ public record Refusal(Reason reason, long placement, String detail) {
         TOO_MANY_SIBLINGS,
         /** The present content of the key does not allow the change: a counter would overflow, or the key is full. */
         CHANGE_IMPOSSIBLE,
+        /** The values of the key are not what the put expects. */
+        CONDITION_FAILED,
         /** The engine cannot write: the disk is full or failing. */
         ENGINE_FAILED,
         /** The storage works for another node or another cluster, or its data is that of another. */

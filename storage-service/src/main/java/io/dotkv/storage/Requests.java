@@ -6,9 +6,12 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * The requests of the storage layer. Each of the data path carries the placement number, the version of the layout that
@@ -85,8 +88,17 @@ public final class Requests {
      *
      * @param node the number of the node that asks
      * @param clocks its clocks, of the partitions to compare
+     * @param wallMillis its wall time, or 0. Values are removed when they have expired for a majority
      */
-    public record Pull(long placement, int node, List<PartitionClock> clocks) {}
+    public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis) {
+        /** A pull that does not tell the time. */
+        public Pull(long placement, int node, List<PartitionClock> clocks) {
+            this(placement, node, clocks, 0);
+        }
+    }
+
+    /** Asks for the changes behind these positions. */
+    public record Changes(FeedFilter filter, SortedMap<PartitionId, FeedPosition> positions) {}
 
     /**
      * Asks for digests of consecutive ranges of a partition's keys. A range ends after so many rows, and at each of the
@@ -97,6 +109,7 @@ public final class Requests {
      * @param ends where ranges end, ascending, the last one also the answer; empty for the end of the partition, which
      *     may be the last. With none, the answer goes as far as it may become large
      * @param rowsPerRange at least 1; 1 for a digest of each row
+     * @param liveAtMillis leaves that have expired at this wall time do not count
      */
     public record Digest(
             long placement,
@@ -105,12 +118,25 @@ public final class Requests {
             Bytes after,
             List<Bytes> ends,
             int rowsPerRange,
+            long liveAtMillis,
             long deadlineNanos) {
         /** At most so many ends. */
         public static final int MOST_ENDS = 4_000;
 
         public Digest {
             ends = List.copyOf(ends);
+        }
+
+        /** Digests in which expired leaves count. */
+        public Digest(
+                long placement,
+                PartitionId partition,
+                DotSet common,
+                Bytes after,
+                List<Bytes> ends,
+                int rowsPerRange,
+                long deadlineNanos) {
+            this(placement, partition, common, after, ends, rowsPerRange, 0, deadlineNanos);
         }
     }
 

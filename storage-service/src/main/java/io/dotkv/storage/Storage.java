@@ -5,6 +5,9 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +43,17 @@ public interface Storage extends AutoCloseable {
      * Applies a delta of another replica; done when it is durable here. The answer is the replica's placement number.
      */
     CompletionStage<Outcome<Long>> apply(Requests.Apply request);
+
+    /** A step of the protocol for strict keys. */
+    CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call);
+
+    /**
+     * Takes some of the rows of strict keys in which something expires, or which can go. Those that stay come again.
+     */
+    CompletionStage<Outcome<List<Key>>> dueGroups();
+
+    /** The next changes for a consumer, of as many partitions as fit into an answer and have a voting replica here. */
+    CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request);
 
     /** A page of rows in byte order of the key. */
     CompletionStage<Outcome<RowPage>> scan(Requests.Scan request);

@@ -36,6 +36,15 @@
  * {@link io.dotkv.storage.replica.store.PartitionStore} reads the clocks of a stopped node from a
  * {@link io.dotkv.storage.engine.View}. <li><b>Simulation.</b> {@link io.dotkv.storage.simulated.CrashingEngine},
  * {@link io.dotkv.storage.simulated.ForwardingEngine} and {@link io.dotkv.storage.replica.store.StorageRecord}.
+ * <li><b>Strict keys.</b> The calls are {@link io.dotkv.storage.strict.PaxosCall},
+ *   {@link io.dotkv.storage.strict.PaxosReply}, {@link io.dotkv.storage.strict.PartitionBallot},
+ *   {@link io.dotkv.storage.strict.BallotPromise}. The values are {@link io.dotkv.storage.strict.KeySpace},
+ *   {@link io.dotkv.storage.strict.Group}, {@link io.dotkv.storage.strict.Proposal},
+ *   {@link io.dotkv.storage.strict.Transaction}, {@link io.dotkv.storage.strict.TransactionId},
+ *   {@link io.dotkv.storage.strict.Receipt}.
+ * <li><b>Feeds.</b> {@link io.dotkv.storage.feed.FeedFilter}, {@link io.dotkv.storage.feed.FeedPosition},
+ *   {@link io.dotkv.storage.feed.FeedPage}, {@link io.dotkv.storage.feed.KeyChange},
+ *   {@link io.dotkv.storage.feed.Retention}.
  * </ol>
  *
  * <p>Inside, {@code AssignedReplicas} holds the {@code StorageState}. Writes wait for a shard

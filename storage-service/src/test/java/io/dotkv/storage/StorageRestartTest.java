@@ -376,7 +376,7 @@ class StorageRestartTest {
     }
 
     @Test
-    void whatWasLostOnceIsNotLostAgainWhenTheNextBootTakesItsTime() {
+    void aReplicaThatHasLostDataVotesWhenItHasPulledAfterItsBoot() {
         StorageRig ann = rig("ann", 1);
         StorageRig ben = started(rig("ben", 2));
         StorageRig cyd = started(rig("cyd", 3));
@@ -390,7 +390,12 @@ class StorageRestartTest {
         ann.open();
         assertThat(done(ann.storage().assume(assignment)).notVoting())
                 .as("it has caught up, and still has no boot")
-                .isEmpty();
+                .hasSize(StorageRig.PARTITIONS);
+        Assignment booted = ann.assignment(1, lifeOnTheLostDisk, 1);
+        done(ann.storage().assume(booted));
+        ann.pull(ben);
+        ann.pull(cyd);
+        assertThat(done(ann.storage().assume(booted)).notVoting()).isEmpty();
     }
 
     @Test

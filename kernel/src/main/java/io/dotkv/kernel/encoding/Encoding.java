@@ -18,7 +18,7 @@ import java.util.List;
  * dot set  varint twice the actors, and one more when there are floors; then varint floors, per floor: varint node, varint boot; per actor: varint node, varint boot, varint number of lengths, the lengths as varints
  *          (lengths of alternating runs in and out of the set, from counter 1 on; the first is 0 if 1 is not in it)
  * row      byte version, varint leaves, per leaf: varint node, varint boot, varint counter, bytes path, 8 bytes time,
- *          bytes payload; dot set context; 4 bytes CRC-32C of all before
+ *          bytes payload, in version 2 varint expiry; dot set context; 4 bytes CRC-32C of all before
  * bytes    varint length, the bytes
  * </pre>
  *
@@ -26,6 +26,7 @@ import java.util.List;
  */
 public final class Encoding {
     private static final int ROW_VERSION = 1;
+    private static final int EXPIRING_ROW_VERSION = 2;
     private static final int MAX_ACTORS = 1 << 20;
 
     private Encoding() {}
@@ -78,20 +79,23 @@ public final class Encoding {
     }
 
     public static byte[] encodeRow(Row row) {
+        boolean expires = false;
         int payloads = 0;
         for (Leaf leaf : row.leaves()) {
+            expires |= leaf.expiresMillis() != 0;
             payloads += leaf.payload().length() + leaf.path().length() + 40;
         }
         ByteWriter writer = new ByteWriter(payloads + 16);
-        writer.writeByte(ROW_VERSION);
+        writer.writeByte(expires ? EXPIRING_ROW_VERSION : ROW_VERSION);
         writer.writeVarint(row.leaves().size());
         for (Leaf leaf : row.leaves()) {
-            writer.writeVarint(leaf.dot().actor().node());
-            writer.writeVarint(leaf.dot().actor().boot());
-            writer.writeVarint(leaf.dot().counter());
+            writeDot(writer, leaf.dot());
             writer.writeBytes(leaf.path());
             writer.writeLong(leaf.time().packed());
             writer.writeBytes(leaf.payload());
+            if (expires) {
+                writer.writeVarint(leaf.expiresMillis());
+            }
         }
         writeDotSet(writer, row.context());
         writer.writeChecksum();
@@ -102,7 +106,7 @@ public final class Encoding {
     public static Row decodeRow(byte[] encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded);
         int version = reader.readByte();
-        if (version != ROW_VERSION) {
+        if (version != ROW_VERSION && version != EXPIRING_ROW_VERSION) {
             throw new MalformedException("a row of unknown version " + version);
         }
         int count = reader.readSize(reader.remaining() / 13);
@@ -111,7 +115,7 @@ public final class Encoding {
             Dot dot = readDot(reader);
             Bytes path = reader.readBytes();
             HybridTime time = new HybridTime(reader.readLong());
-            leaves.add(new Leaf(dot, path, time, reader.readBytes()));
+            leaves.add(new Leaf(dot, path, time, reader.readBytes(), version == ROW_VERSION ? 0 : reader.readVarint()));
         }
         DotSet context = readDotSet(reader);
         reader.expectEnd();
@@ -122,7 +126,13 @@ public final class Encoding {
         }
     }
 
-    private static Dot readDot(ByteReader reader) throws MalformedException {
+    public static void writeDot(ByteWriter writer, Dot dot) {
+        writer.writeVarint(dot.actor().node());
+        writer.writeVarint(dot.actor().boot());
+        writer.writeVarint(dot.counter());
+    }
+
+    public static Dot readDot(ByteReader reader) throws MalformedException {
         Actor actor = readActor(reader);
         long counter = reader.readVarint();
         if (counter < 1 || counter == Long.MAX_VALUE) {

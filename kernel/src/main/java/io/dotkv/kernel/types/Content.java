@@ -4,8 +4,10 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
  * @param enableWinsFlag true when it is on; empty when it is off
  * @param disableWinsFlag false when it is off; empty when it is on
  * @param fields of the map, ascending; each of them has something in it
+ * @param expiries of the parts here that expire
  */
 public record Content(
         List<Bytes> values,
@@ -37,7 +40,15 @@ public record Content(
         SortedSet<Bytes> removeWinsSet,
         Optional<Boolean> enableWinsFlag,
         Optional<Boolean> disableWinsFlag,
-        SortedMap<Bytes, Content> fields) {
+        SortedMap<Bytes, Content> fields,
+        List<Expiry> expiries) {
+    /**
+     * When a part is gone.
+     *
+     * @param element of a set; else no bytes
+     * @param position among the values of the register; else 0
+     */
+    public record Expiry(DataType type, Bytes element, int position, long millis) {}
 
     /**
      * The content of a key with these leaves.
@@ -110,7 +121,15 @@ public record Content(
         private final SortedSet<Bytes> removed = new TreeSet<>();
         private final SortedMap<Bytes, Gathered> fields = new TreeMap<>();
 
+        /** By type, and by element or value: the latest expiry of its leaves. */
+        private final Map<DataType, Map<Bytes, Long>> ends = new EnumMap<>(DataType.class);
+
         void add(LeafPath path, Leaf leaf) throws MalformedException {
+            ends.computeIfAbsent(path.place().type(), _ -> new LinkedHashMap<>())
+                    .merge(
+                            path.place().type() == DataType.REGISTER ? leaf.payload() : path.element(),
+                            leaf.expiresMillis(),
+                            (one, other) -> one == 0 || other == 0 ? 0 : Math.max(one, other));
             switch (path.place().type()) {
                 case ADD_WINS_SET -> added.add(path.element());
                 case REMOVE_WINS_SET ->
@@ -140,7 +159,25 @@ public record Content(
                     addedUnlessRemoved,
                     of(DataType.ENABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(true),
                     of(DataType.DISABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(false),
-                    contents);
+                    contents,
+                    expiries());
+        }
+
+        private List<Expiry> expiries() {
+            List<Expiry> expiries = new ArrayList<>();
+            List<Bytes> values = RegisterTypes.values(of(DataType.REGISTER));
+            ends.forEach((type, parts) -> parts.forEach((part, latest) -> {
+                long millis = type == DataType.LAST_WRITE
+                        ? Collections.min(of(type), Leaf.NEWEST_FIRST).expiresMillis()
+                        : latest;
+                if (millis != 0) {
+                    expiries.add(
+                            type == DataType.REGISTER
+                                    ? new Expiry(type, Bytes.EMPTY, values.indexOf(part), millis)
+                                    : new Expiry(type, part, 0, millis));
+                }
+            }));
+            return expiries;
         }
 
         private List<Leaf> of(DataType type) {

@@ -29,7 +29,7 @@ final class Counter {
                 leaf -> leaf.path().equals(path) && leaf.dot().actor().equals(draft.actor());
         long sum = amount;
         for (Leaf leaf : draft.leaves(own)) {
-            sum = add(sum, leaf);
+            sum = draft.isExpired(leaf) ? sum : add(sum, leaf);
         }
         draft.write(path, encode(sum), ExactContext.own(own));
     }

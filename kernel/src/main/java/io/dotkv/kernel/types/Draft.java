@@ -27,6 +27,7 @@ public final class Draft {
      * the context of the delta follows from what is left, and from how far the steps reach. */
     private final Key key;
     private final HybridTime time;
+
     private final Row exported;
     private final Actor actor;
     private final long first;
@@ -35,6 +36,8 @@ public final class Draft {
     private final List<Leaf> made = new ArrayList<>();
     private ExactContext.Dead dead = ExactContext.Dead.NONE;
     private long next;
+    private long expiresMillis;
+    private long wallMillis;
 
     /**
      * A delta without any effect yet.
@@ -50,6 +53,12 @@ public final class Draft {
         this.first = next.counter();
         this.next = first;
         this.time = time;
+    }
+
+    /** Sets when new leaves expire, and the present time. */
+    void expire(long atMillis, long nowMillis) {
+        expiresMillis = atMillis;
+        wallMillis = nowMillis;
     }
 
     Actor actor() {
@@ -76,7 +85,34 @@ public final class Draft {
     /** Brings a leaf that replaces what the context covers. */
     void write(Bytes path, Bytes payload, ExactContext covered) {
         remove(covered);
-        made.add(new Leaf(new Dot(actor, next - 1), path, time, payload));
+        made.add(new Leaf(new Dot(actor, next - 1), path, time, payload, expiryOf(path, payload)));
+    }
+
+    /** The mark of a removal stays: additions that it hides must not appear. */
+    private long expiryOf(Bytes path, Bytes payload) {
+        return expiresMillis == 0 || RemoveWinsSet.isRemoval(path, payload) ? 0 : expiresMillis;
+    }
+
+    boolean isExpired(Leaf leaf) {
+        return leaf.isExpiredAt(wallMillis);
+    }
+
+    /** Replaces each leaf that has not expired by an equal one with the new expiry. */
+    void renew() throws ImpossibleChangeException {
+        List<Leaf> live = leaves(leaf -> !isExpired(leaf) && !RemoveWinsSet.isRemoval(leaf.path(), leaf.payload()));
+        if (live.isEmpty()) {
+            throw new ImpossibleChangeException("the key has no value");
+        } else if (live.size() > Update.MAX_STEPS) {
+            throw new ImpossibleChangeException("the key has more than " + Update.MAX_STEPS
+                    + " values or elements; write them again with the new expiry");
+        } else if (live.stream().anyMatch(leaf -> Addition.isCounter(leaf.path()))) {
+            throw new ImpossibleChangeException("the key has a counter, whose expiry only its additions set");
+        }
+        live.sort(Leaf.NEWEST_FIRST.reversed());
+        for (Leaf leaf : live) {
+            remove(ExactContext.seen(leaf::equals));
+            made.add(new Leaf(new Dot(actor, next - 1), leaf.path(), leaf.time(), leaf.payload(), expiresMillis));
+        }
     }
 
     /** Removes what the context covers. */

@@ -34,4 +34,13 @@ final class RemoveWinsSet {
         }
         return leaf.payload().equals(ADDED);
     }
+
+    /** Whether a leaf of any type with this path and payload is of a removal. */
+    static boolean isRemoval(Bytes path, Bytes payload) {
+        try {
+            return payload.equals(REMOVED) && LeafPath.of(path).place().type() == DataType.REMOVE_WINS_SET;
+        } catch (MalformedException e) {
+            return false;
+        }
+    }
 }

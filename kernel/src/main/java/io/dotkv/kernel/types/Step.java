@@ -27,6 +27,7 @@ public record Step(Place place, TypeChange change) {
             case TypeChange.Remove remove -> type.hasElements();
             case TypeChange.Switch flag -> type == DataType.ENABLE_WINS_FLAG || type == DataType.DISABLE_WINS_FLAG;
             case TypeChange.Clear clear -> true;
+            case TypeChange.Renew renew -> type == DataType.REGISTER;
         };
     }
 
@@ -45,6 +46,7 @@ public record Step(Place place, TypeChange change) {
                     case TypeChange.Increase increase -> 0;
                     case TypeChange.Switch flag -> 0;
                     case TypeChange.Clear clear -> 0;
+                    case TypeChange.Renew renew -> 0;
                 };
     }
 
@@ -69,6 +71,7 @@ public record Step(Place place, TypeChange change) {
                     DisableWinsFlag.set(draft, place, flag.on());
                 }
             }
+            case TypeChange.Renew renew -> draft.renew();
             case TypeChange.Clear clear -> draft.remove(ExactContext.seen(Place.at(place.path())));
         }
     }

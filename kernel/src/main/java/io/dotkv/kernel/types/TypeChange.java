@@ -32,4 +32,7 @@ public sealed interface TypeChange {
 
     /** Removes everything at the place: deletes a register, resets a counter or flag, empties a set or map. */
     record Clear() implements TypeChange {}
+
+    /** Writes all leaves of the key again, with the expiry of the update. */
+    record Renew() implements TypeChange {}
 }

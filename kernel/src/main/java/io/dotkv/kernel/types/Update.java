@@ -10,8 +10,9 @@ import java.util.List;
  * A client's update of one key. All steps become one delta, so a replica applies all of them or none.
  *
  * @param steps 1 to {@value #MAX_STEPS}, in order; each sees what those before it did
+ * @param expiresMillis when the leaves that it writes expire; 0 for never
  */
-public record Update(List<Step> steps) {
+public record Update(List<Step> steps, long expiresMillis) {
     /** The most steps of an update; each takes a dot. */
     public static final int MAX_STEPS = 256;
 
@@ -20,6 +21,21 @@ public record Update(List<Step> steps) {
         if (steps.isEmpty() || steps.size() > MAX_STEPS) {
             throw new IllegalArgumentException("an update has 1 to " + MAX_STEPS + " steps, not " + steps.size());
         }
+    }
+
+    /** An update whose leaves do not expire. */
+    public Update(List<Step> steps) {
+        this(steps, 0);
+    }
+
+    /** Gives everything under a key this expiry; 0 for none. */
+    public static Update renewal(long expiresMillis) {
+        return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew())), expiresMillis);
+    }
+
+    /** Whether it writes again what the coordinating replica has. */
+    public boolean isRenewal() {
+        return steps.getFirst().change() instanceof TypeChange.Renew;
     }
 
     /** About how many bytes it has. */
@@ -39,7 +55,14 @@ public record Update(List<Step> steps) {
      * @throws ImpossibleChangeException when a counter would overflow, or is not one
      */
     public Draft draft(Key key, Row exported, Dot next, HybridTime time) throws ImpossibleChangeException {
+        return draft(key, exported, next, time, time.millis());
+    }
+
+    /** The same where leaves count as expired by this wall time. The hybrid time can follow a clock that is ahead. */
+    public Draft draft(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
+            throws ImpossibleChangeException {
         Draft draft = new Draft(key, exported, next, time);
+        draft.expire(expiresMillis, wallMillis);
         for (Step step : steps) {
             step.apply(draft);
         }

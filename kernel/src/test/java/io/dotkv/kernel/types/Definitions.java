@@ -34,7 +34,8 @@ final class Definitions {
                 removeWins(of(here, DataType.REMOVE_WINS_SET)),
                 of(here, DataType.ENABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(true),
                 of(here, DataType.DISABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(false),
-                fields(events, depth));
+                fields(events, depth),
+                List.of());
     }
 
     private static SortedMap<Bytes, Content> fields(List<Event> events, int depth) {

@@ -24,6 +24,7 @@ record Event(int number, Step step, Dot dot, HybridTime time, long amount, BitSe
             case TypeChange.Add add -> true;
             case TypeChange.Remove remove -> step.place().type() == DataType.REMOVE_WINS_SET;
             case TypeChange.Switch flag -> flag.on() == (step.place().type() == DataType.ENABLE_WINS_FLAG);
+            case TypeChange.Renew renew -> throw new AssertionError("renewals are not drawn");
             case TypeChange.Clear clear -> false;
         };
     }
@@ -62,6 +63,7 @@ record Event(int number, Step step, Dot dot, HybridTime time, long amount, BitSe
             case TypeChange.PutBeside put -> Bytes.EMPTY;
             case TypeChange.Increase increase -> Bytes.EMPTY;
             case TypeChange.Switch flag -> Bytes.EMPTY;
+            case TypeChange.Renew renew -> throw new AssertionError("renewals are not drawn");
             case TypeChange.Clear clear -> Bytes.EMPTY;
         };
     }
@@ -75,6 +77,7 @@ record Event(int number, Step step, Dot dot, HybridTime time, long amount, BitSe
             case TypeChange.Add add -> step.place().type() == DataType.REMOVE_WINS_SET;
             case TypeChange.Remove remove -> true;
             case TypeChange.Switch flag -> flag.on() != (step.place().type() == DataType.ENABLE_WINS_FLAG);
+            case TypeChange.Renew renew -> throw new AssertionError("renewals are not drawn");
             case TypeChange.Clear clear -> true;
         };
     }

@@ -55,7 +55,12 @@ final class BatchBench {
     private final BooleanSupplier isCutShort;
     private final Map<Mode, BenchResult> results = new EnumMap<>(Mode.class);
 
-    BatchBench(BenchSettings settings, int size, List<Channel> channels, Operations operations, BooleanSupplier isCutShort) {
+    BatchBench(
+            BenchSettings settings,
+            int size,
+            List<Channel> channels,
+            Operations operations,
+            BooleanSupplier isCutShort) {
         this.settings = settings;
         this.size = size;
         this.channels = channels;
@@ -77,8 +82,11 @@ final class BatchBench {
     private BenchResult measure(Mode mode, Duration time, long groups) throws InterruptedException {
         Meter meter = new Meter();
         long start = System.nanoTime();
-        for (long done = 0; done < groups && System.nanoTime() - start < time.toNanos() && !isCutShort.getAsBoolean(); done++) {
-            List<PipelineRequest.Builder> group = Stream.generate(operations::next).limit(size).toList();
+        for (long done = 0;
+                done < groups && System.nanoTime() - start < time.toNanos() && !isCutShort.getAsBoolean();
+                done++) {
+            List<PipelineRequest.Builder> group =
+                    Stream.generate(operations::next).limit(size).toList();
             long sent = System.nanoTime();
             try {
                 if (send(mode, channels.get(Math.floorMod(done, channels.size())), group)) {
@@ -91,10 +99,12 @@ final class BatchBench {
             }
         }
         long nanos = Math.max(1, System.nanoTime() - start);
-        return new BenchResult(meter.reads(), meter.writes(), meter.errors(), nanos, OptionalDouble.empty(), OptionalDouble.empty());
+        return new BenchResult(
+                meter.reads(), meter.writes(), meter.errors(), nanos, OptionalDouble.empty(), OptionalDouble.empty());
     }
 
-    private boolean send(Mode mode, Channel channel, List<PipelineRequest.Builder> group) throws ExecutionException, InterruptedException {
+    private boolean send(Mode mode, Channel channel, List<PipelineRequest.Builder> group)
+            throws ExecutionException, InterruptedException {
         if (mode == Mode.BATCH) {
             return batch(channel, group);
         }
@@ -110,26 +120,31 @@ final class BatchBench {
         return !Futures.allAsList(calls).get().contains(false);
     }
 
-    private boolean batch(Channel channel, List<PipelineRequest.Builder> group) throws ExecutionException, InterruptedException {
+    private boolean batch(Channel channel, List<PipelineRequest.Builder> group)
+            throws ExecutionException, InterruptedException {
         if (isRead()) {
             GetManyRequest.Builder gets = GetManyRequest.newBuilder().setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
             group.forEach(operation -> gets.addGets(operation.getGet()));
-            return stub(channel).getMany(gets.build()).get().getResultsList().stream().allMatch(result -> isFound(result.getGet()));
+            return stub(channel).getMany(gets.build()).get().getResultsList().stream()
+                    .allMatch(result -> isFound(result.getGet()));
         }
         PutManyRequest.Builder puts = PutManyRequest.newBuilder();
         group.forEach(operation -> puts.addPuts(operation.getPut()));
-        return stub(channel).putMany(puts.build()).get().getResultsList().stream().allMatch(PutResult::hasPut);
+        return stub(channel).putMany(puts.build()).get().getResultsList().stream()
+                .allMatch(PutResult::hasPut);
     }
 
     private ListenableFuture<Boolean> single(Channel channel, PipelineRequest.Builder operation) {
         if (isRead()) {
-            return Futures.transform(stub(channel).get(operation.getGet()), BatchBench::isFound, MoreExecutors.directExecutor());
+            return Futures.transform(
+                    stub(channel).get(operation.getGet()), BatchBench::isFound, MoreExecutors.directExecutor());
         }
         return Futures.transform(stub(channel).put(operation.getPut()), done -> true, MoreExecutors.directExecutor());
     }
 
     private ReplicationServiceFutureStub stub(Channel channel) {
-        return ReplicationServiceGrpc.newFutureStub(channel).withDeadlineAfter(settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
+        return ReplicationServiceGrpc.newFutureStub(channel)
+                .withDeadlineAfter(settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private boolean isRead() {
@@ -162,7 +177,8 @@ final class BatchBench {
     }
 
     private Table table() {
-        Table table = new Table().row(settings.workload() + " of " + size + " keys", "keys/s", "p50 ms", "p99 ms", "failed groups");
+        Table table = new Table()
+                .row(settings.workload() + " of " + size + " keys", "keys/s", "p50 ms", "p99 ms", "failed groups");
         results.forEach((mode, result) -> table.row(
                 mode.label,
                 String.format(Locale.ROOT, "%,.0f", result.perSecond() * size),

@@ -49,7 +49,11 @@ public final class CombineCommand extends ConsoleCommand {
     @Parameters(index = "0", paramLabel = "OPERATION", description = "One of: ${COMPLETION-CANDIDATES}.")
     private Combination operation = Combination.UNION;
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY", description = "Up to 100 keys, as text unless --raw-key is given.")
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "KEY",
+            description = "Up to 100 keys, as text unless --raw-key is given.")
     private List<String> keys = new ArrayList<>();
 
     @Mixin
@@ -72,7 +76,8 @@ public final class CombineCommand extends ConsoleCommand {
                 .setConsistency(options.consistency())
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
         for (String key : keys) {
-            request.addSets(SetOperand.newBuilder().setRawKey(writing.bytes(key)).setRemoveWins(removeWins));
+            request.addSets(
+                    SetOperand.newBuilder().setRawKey(writing.bytes(key)).setRemoveWins(removeWins));
         }
         try (Client client = options.open()) {
             show(client.read(ReplicationServiceGrpc.getCombineSetsMethod(), request.build()));
@@ -81,7 +86,8 @@ public final class CombineCommand extends ConsoleCommand {
     }
 
     private void show(CombineSetsResponse response) {
-        List<ByteString> elements = new ArrayList<>(response.getSet().getElementsList().asByteStringList());
+        List<ByteString> elements =
+                new ArrayList<>(response.getSet().getElementsList().asByteStringList());
         elements.addAll(response.getSet().getRawElementsList());
         switch (options.form()) {
             case JSON -> console.out().println(Json.of(response));

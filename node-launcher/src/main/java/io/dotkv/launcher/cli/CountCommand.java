@@ -35,7 +35,10 @@ public final class CountCommand extends ConsoleCommand {
     @Mixin
     private RangeOptions range = new RangeOptions();
 
-    @Option(names = "--limit", paramLabel = "COUNT", description = "Stop counting at this number. Default: 0, no limit.")
+    @Option(
+            names = "--limit",
+            paramLabel = "COUNT",
+            description = "Stop counting at this number. Default: 0, no limit.")
     private long limit;
 
     @Mixin

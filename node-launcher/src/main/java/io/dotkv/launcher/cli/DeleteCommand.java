@@ -49,7 +49,10 @@ public final class DeleteCommand extends WriteCommand {
     @Parameters(arity = "0..*", paramLabel = "KEY", description = "The keys, as text unless --raw-key is given.")
     private List<String> keys = new ArrayList<>();
 
-    @Option(names = "--keys", paramLabel = "FILE", description = "Read the keys from this file, one per line; - for standard input.")
+    @Option(
+            names = "--keys",
+            paramLabel = "FILE",
+            description = "Read the keys from this file, one per line; - for standard input.")
     private @Nullable Path keyFile;
 
     @Mixin

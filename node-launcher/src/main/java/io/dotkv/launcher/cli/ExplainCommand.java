@@ -92,6 +92,10 @@ public final class ExplainCommand extends ConsoleCommand {
                     "written",
                     DisplayText.time(value.getValue().getWrittenAt()) + ", "
                             + age(value.getValue().getWrittenAt()) + ", by " + value.getTakenBy());
+            if (value.getValue().hasExpiresAt()) {
+                table.row(
+                        "expires", DisplayText.time(value.getValue().getExpiresAt()) + "; reads omit it from then on");
+            }
             table.row("size", DisplayText.count(value.getValueBytes(), "byte", "bytes"));
             table.row("on", String.join(", ", value.getOnList()));
             rowOf(table, "missing on", value.getMissingOnList());

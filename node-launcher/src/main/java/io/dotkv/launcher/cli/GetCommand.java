@@ -58,7 +58,10 @@ public final class GetCommand extends ConsoleCommand {
     @Parameters(arity = "0..*", paramLabel = "KEY", description = "The keys, as text unless --raw-key is given.")
     private List<String> keys = new ArrayList<>();
 
-    @Option(names = "--keys", paramLabel = "FILE", description = "Read the keys from this file, one per line; - for standard input.")
+    @Option(
+            names = "--keys",
+            paramLabel = "FILE",
+            description = "Read the keys from this file, one per line; - for standard input.")
     private @Nullable Path keyFile;
 
     @Mixin
@@ -136,7 +139,7 @@ public final class GetCommand extends ConsoleCommand {
             case 0 -> {
                 console.say(
                         response.getTypesCount() == 0
-                                ? key + " has no value: it was never written, or was deleted."
+                                ? key + " has no value: it was never written, was deleted, or has expired."
                                 : key + " has no plain value, but " + types(response) + ": write \"dotkv read " + key
                                         + "\".");
                 yield ExitCode.NOT_FOUND;
@@ -167,6 +170,9 @@ public final class GetCommand extends ConsoleCommand {
         for (Value value : response.getValuesList()) {
             table.row("value", DisplayText.text(DisplayText.bytes(value), full.room(console)));
             table.row("written", DisplayText.time(value.getWrittenAt()) + " by " + value.getDot());
+            if (value.hasExpiresAt()) {
+                table.row("expires", DisplayText.time(value.getExpiresAt()));
+            }
         }
         table.row("read from", String.join(", ", response.getAnsweredByList()));
         table.row("context", response.getContext());

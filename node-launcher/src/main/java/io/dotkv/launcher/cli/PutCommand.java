@@ -9,10 +9,12 @@ import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.Output;
 import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.format.UnknownWrite;
 import io.dotkv.launcher.cli.format.WriteCommand;
 import io.dotkv.launcher.cli.option.CallOptions;
+import io.dotkv.launcher.cli.option.ExpiryOptions;
 import io.dotkv.launcher.cli.option.KeyForm;
 import io.dotkv.launcher.cli.option.NonEmptyText;
 import io.dotkv.launcher.cli.option.ValueArgument;
@@ -41,7 +43,16 @@ import picocli.CommandLine.Parameters;
                     + "replaces exactly the values that the context covers; concurrent values stay as siblings.",
             "Several keys are not written atomically: each succeeds or fails alone."
         },
-        footer = "%n--output raw prints the context of the written value.")
+        footer = "%n--output raw prints the context of the written value.",
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE,
+            ExitCode.LINE_UNKNOWN_OUTCOME,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL,
+            ExitCode.LINE_CONDITION_FAILED
+        })
 public final class PutCommand extends WriteCommand {
     @Parameters(
             arity = "0..*",
@@ -69,6 +80,23 @@ public final class PutCommand extends WriteCommand {
             description = "A context from an earlier response for this key.")
     private String context = "";
 
+    @Option(
+            names = "--if-absent",
+            description = "Only if the replicas that are asked have no value. Concurrent puts can both succeed; for a "
+                    + "compare-and-set use dotkv strict put.")
+    private boolean ifAbsent;
+
+    @Option(names = "--if-found", description = "Only if they have a value. As uncertain as --if-absent.")
+    private boolean ifFound;
+
+    @Option(
+            names = "--if-context",
+            description = "Only if --context covers all their values. As uncertain as --if-absent.")
+    private boolean ifContext;
+
+    @Mixin
+    private ExpiryOptions expiry = new ExpiryOptions();
+
     @Mixin
     private WriteOptions write = new WriteOptions();
 
@@ -88,7 +116,11 @@ public final class PutCommand extends WriteCommand {
         ByteString bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
         PutRequest request = request(new BatchItem(writing.bytes(words.getFirst()), bytes), write.requestId());
         try (Client client = options.open()) {
-            show(write.call(client, ReplicationServiceGrpc.getPutMethod(), request));
+            PutResponse response = write.call(client, ReplicationServiceGrpc.getPutMethod(), request);
+            if (response.getConditionFailed()) {
+                return conditionFailed(response);
+            }
+            show(response);
         }
         return ExitCode.OK;
     }
@@ -107,7 +139,11 @@ public final class PutCommand extends WriteCommand {
                 .setRawValue(item.value())
                 .setContext(context)
                 .setConsistency(options.consistency())
+                .setIfAbsent(ifAbsent)
+                .setIfFound(ifFound)
+                .setIfContext(ifContext)
                 .setRequestId(requestId);
+        expiry.set(request::setTtl, request::setExpiresAt);
         if (write.isSloppy()) {
             request.setSloppy(true);
         }
@@ -126,5 +162,19 @@ public final class PutCommand extends WriteCommand {
                         .row("context", response.getContext())
                         .printTo(console.out());
         }
+    }
+
+    private int conditionFailed(PutResponse response) {
+        console.say("the condition does not hold; nothing was written.");
+        if (options.form() == Output.JSON) {
+            show(response);
+        } else if (options.form() == Output.TABLE && response.hasCurrent()) {
+            Table table = new Table();
+            response.getCurrent()
+                    .getValuesList()
+                    .forEach(value -> table.row("value", DisplayText.text(DisplayText.bytes(value))));
+            table.row("context", response.getCurrent().getContext()).printTo(console.out());
+        }
+        return ExitCode.CONDITION_FAILED;
     }
 }

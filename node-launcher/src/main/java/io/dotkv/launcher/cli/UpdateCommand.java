@@ -10,6 +10,7 @@ import io.dotkv.launcher.cli.format.UnknownWrite;
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.format.WriteCommand;
 import io.dotkv.launcher.cli.option.CallOptions;
+import io.dotkv.launcher.cli.option.ExpiryOptions;
 import io.dotkv.launcher.cli.option.KeyArgument;
 import io.dotkv.launcher.cli.option.UpdateArguments;
 import io.dotkv.launcher.cli.option.WriteOptions;
@@ -72,6 +73,9 @@ public final class UpdateCommand extends WriteCommand {
     private List<String> fields = new ArrayList<>();
 
     @Mixin
+    private ExpiryOptions expiry = new ExpiryOptions();
+
+    @Mixin
     private WriteOptions write = new WriteOptions();
 
     @Mixin
@@ -109,6 +113,7 @@ public final class UpdateCommand extends WriteCommand {
                 .setRawKey(key.bytes())
                 .setConsistency(options.consistency())
                 .setRequestId(write.requestId());
+        expiry.set(request::setTtl, request::setExpiresAt);
         if (write.isSloppy()) {
             request.setSloppy(true);
         }

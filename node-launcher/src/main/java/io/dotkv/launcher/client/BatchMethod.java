@@ -36,11 +36,17 @@ import java.util.stream.IntStream;
  * @param <R> the response of one key
  */
 public record BatchMethod<Q, B, A, R>(
-        Kind kind, MethodDescriptor<B, A> rpc, Function<List<Q>, B> pack, BiFunction<Endpoint, A, List<KeyResult<R>>> unpack) {
+        Kind kind,
+        MethodDescriptor<B, A> rpc,
+        Function<List<Q>, B> pack,
+        BiFunction<Endpoint, A, List<KeyResult<R>>> unpack) {
     public static final BatchMethod<GetRequest, GetManyRequest, GetManyResponse, GetResponse> GET = new BatchMethod<>(
             Kind.READ,
             ReplicationServiceGrpc.getGetManyMethod(),
-            all -> GetManyRequest.newBuilder().addAllGets(all).setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES).build(),
+            all -> GetManyRequest.newBuilder()
+                    .addAllGets(all)
+                    .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
+                    .build(),
             (from, answer) -> answer.getResultsList().stream()
                     .map(one -> result(from, Kind.READ, one.hasGet(), one.getGet(), one.getFailure()))
                     .toList());
@@ -53,13 +59,14 @@ public record BatchMethod<Q, B, A, R>(
                     .map(one -> result(from, Kind.WRITE, one.hasPut(), one.getPut(), one.getFailure()))
                     .toList());
 
-    public static final BatchMethod<DeleteRequest, DeleteManyRequest, DeleteManyResponse, DeleteResponse> DELETE = new BatchMethod<>(
-            Kind.WRITE,
-            ReplicationServiceGrpc.getDeleteManyMethod(),
-            all -> DeleteManyRequest.newBuilder().addAllDeletes(all).build(),
-            (from, answer) -> answer.getResultsList().stream()
-                    .map(one -> result(from, Kind.WRITE, one.hasDelete(), one.getDelete(), one.getFailure()))
-                    .toList());
+    public static final BatchMethod<DeleteRequest, DeleteManyRequest, DeleteManyResponse, DeleteResponse> DELETE =
+            new BatchMethod<>(
+                    Kind.WRITE,
+                    ReplicationServiceGrpc.getDeleteManyMethod(),
+                    all -> DeleteManyRequest.newBuilder().addAllDeletes(all).build(),
+                    (from, answer) -> answer.getResultsList().stream()
+                            .map(one -> result(from, Kind.WRITE, one.hasDelete(), one.getDelete(), one.getFailure()))
+                            .toList());
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -75,11 +82,13 @@ public record BatchMethod<Q, B, A, R>(
         List<Integer> pending = IntStream.range(0, requests.size()).boxed().toList();
         int endpoint = 0;
         do {
-            List<KeyResult<R>> answers = attempt(client, endpoint, pending.stream().map(requests::get).toList(), deadline);
+            List<KeyResult<R>> answers = attempt(
+                    client, endpoint, pending.stream().map(requests::get).toList(), deadline);
             List<Integer> again = new ArrayList<>();
             for (int index = 0; index < pending.size(); index++) {
                 results.merge(pending.get(index), answers.get(index), this::combine);
-                if (answers.get(index) instanceof KeyResult.Failed<R>(CallFailed failure) && isRetried(failure, untilKnown)) {
+                if (answers.get(index) instanceof KeyResult.Failed<R>(CallFailed failure)
+                        && isRetried(failure, untilKnown)) {
                     again.add(pending.get(index));
                 }
             }
@@ -97,9 +106,11 @@ public record BatchMethod<Q, B, A, R>(
 
     private List<KeyResult<R>> attempt(Client client, int index, List<Q> requests, long deadline) {
         Endpoint endpoint = client.endpoints().get(index);
-        long patience = Math.max(1, deadline - System.nanoTime()) / (client.endpoints().size() - index);
+        long patience =
+                Math.max(1, deadline - System.nanoTime()) / (client.endpoints().size() - index);
         try {
-            return unpack.apply(endpoint, client.attempt(kind, endpoint, rpc, pack.apply(requests), deadline, patience));
+            return unpack.apply(
+                    endpoint, client.attempt(kind, endpoint, rpc, pack.apply(requests), deadline, patience));
         } catch (CallFailed failure) {
             return Collections.nCopies(requests.size(), new KeyResult.Failed<>(failure));
         }
@@ -116,7 +127,8 @@ public record BatchMethod<Q, B, A, R>(
 
     /** Only a success makes an unknown outcome known. */
     private KeyResult<R> combine(KeyResult<R> earlier, KeyResult<R> later) {
-        if (earlier instanceof KeyResult.Failed<R>(CallFailed first) && later instanceof KeyResult.Failed<R>(CallFailed second)) {
+        if (earlier instanceof KeyResult.Failed<R>(CallFailed first)
+                && later instanceof KeyResult.Failed<R>(CallFailed second)) {
             boolean saysLess = !second.sent() || second.isNotOffered();
             return first.verdict() == RetryDecision.UNKNOWN_OUTCOME || saysLess ? earlier : later;
         }

@@ -59,11 +59,20 @@ public final class Client implements AutoCloseable {
 
     /** Makes a call that changes something, again and again until it succeeds, is refused or the time is over. */
     public <Q, R> R writeUntilKnown(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
+        return untilKnown(Kind.WRITE, method, request);
+    }
+
+    /** The same for a call that does no harm when it is done twice, so that a silent node can be passed over. */
+    public <Q, R> R repeat(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
+        return untilKnown(Kind.READ, method, request);
+    }
+
+    private <Q, R> R untilKnown(Kind kind, MethodDescriptor<Q, R> method, Q request) throws CallFailed {
         long deadline = deadline();
         boolean everUnknown = false;
         for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
             try {
-                return round(Kind.WRITE, method, request, deadline);
+                return round(kind, method, request, deadline);
             } catch (CallFailed failure) {
                 everUnknown |= failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
                 boolean again = failure.verdict() == RetryDecision.NOT_APPLIED
@@ -89,7 +98,7 @@ public final class Client implements AutoCloseable {
         for (Endpoint endpoint : endpoints) {
             Following<Q, R> following = new Following<>(channels, endpoint, method, timeout);
             try {
-                following.run(request, wantsMore);
+                following.run(request, wantsMore, false);
                 return Optional.empty();
             } catch (CallFailed failure) {
                 if (following.hasAnswered()) {
@@ -104,6 +113,14 @@ public final class Client implements AutoCloseable {
         throw endpoints.size() == 1 || Objects.requireNonNull(told).sent()
                 ? Objects.requireNonNull(told)
                 : told.atAll(endpoints);
+    }
+
+    /**
+     * Follows a stream with heartbeats at one node, until the listener has enough. Silence for the timeout breaks it.
+     */
+    public <Q, R> void followAt(Endpoint endpoint, MethodDescriptor<Q, R> method, Q request, Predicate<R> wantsMore)
+            throws CallFailed {
+        new Following<>(channels, endpoint, method, timeout).run(request, wantsMore, true);
     }
 
     /** Makes a call that changes nothing to one node and no other. */

@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** One stream from one endpoint. The first message has a deadline, and later ones do not. One thread. */
+/** One stream from one endpoint. The first message has a deadline, and later ones if it has heartbeats. One thread. */
 final class Following<Q, R> {
     private final Channels channels;
     private final Endpoint endpoint;
@@ -32,11 +32,10 @@ final class Following<Q, R> {
     }
 
     /** Hands each message to the listener until it wants no more. */
-    void run(Q request, Predicate<R> wantsMore) throws CallFailed {
+    void run(Q request, Predicate<R> wantsMore, boolean hasHeartbeats) throws CallFailed {
         SentMark mark = new SentMark();
         Context.CancellableContext context = Context.ROOT.withCancellation();
-        ScheduledFuture<?> patience =
-                channels.loop().schedule(() -> context.cancel(null), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        ScheduledFuture<?> patience = cancelLater(context);
         Context outer = context.attach();
         try {
             CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(mark);
@@ -49,6 +48,7 @@ final class Following<Q, R> {
                 if (!wantsMore.test(message)) {
                     return;
                 }
+                patience = hasHeartbeats ? cancelLater(context) : patience;
             }
             throw CallFailed.ofSilence(endpoint, Kind.READ, mark.sent());
         } catch (StatusRuntimeException broken) {
@@ -57,5 +57,9 @@ final class Following<Q, R> {
             context.detach(outer);
             context.cancel(null);
         }
+    }
+
+    private ScheduledFuture<?> cancelLater(Context.CancellableContext context) {
+        return channels.loop().schedule(() -> context.cancel(null), timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

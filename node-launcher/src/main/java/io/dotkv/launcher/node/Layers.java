@@ -24,6 +24,9 @@ import io.dotkv.replication.grpc.LayoutHeader;
 import io.dotkv.replication.grpc.ReplicationGrpcService;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.codec.RequestIds;
+import io.dotkv.replication.grpc.feed.FeedGrpcService;
+import io.dotkv.replication.grpc.strict.LockGrpcService;
+import io.dotkv.replication.grpc.strict.StrictGrpcService;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.storage.Storage;
@@ -146,7 +149,7 @@ final class Layers {
         storage = assembly.storage(
                 engine,
                 identity,
-                usual.with(usual.replicas().withKeyLimits(limits))
+                usual.with(usual.replicas().withKeyLimits(limits).with(choice.retention()))
                         .with(usual.shards().withQueueBytes(queueBytes)),
                 Ports.machineBoot(),
                 new ThreadWorkers());
@@ -212,21 +215,21 @@ final class Layers {
                 members, own, peers, new GrpcPullPrompt(ports.channels()::to), replicationSettings());
         replication = local;
         NodeSettings.RequestLimits limits = settings.requests();
-        BindableService service = new ReplicationGrpcService(
-                local,
-                local.admin(),
-                ports.clock(),
-                new RequestIds(ports.random()),
-                new ReplicationGrpcSettings(
-                        limits.defaultDeadline().toNanos(),
-                        limits.maxDeadline().toNanos(),
-                        limits.maxValueBytes(),
-                        ReplicationGrpcSettings.defaults().pipelineInFlight(),
-                        settings.memory().ofHeap(PIPELINE_ANSWERS),
-                        limits.isSloppy()));
+        ReplicationGrpcSettings rpcs = new ReplicationGrpcSettings(
+                limits.defaultDeadline().toNanos(),
+                limits.maxDeadline().toNanos(),
+                limits.maxValueBytes(),
+                ReplicationGrpcSettings.defaults().pipelineInFlight(),
+                settings.memory().ofHeap(PIPELINE_ANSWERS),
+                limits.isSloppy());
+        BindableService service =
+                new ReplicationGrpcService(local, local.admin(), ports.clock(), new RequestIds(ports.random()), rpcs);
         CoordinatorHeader header = new CoordinatorHeader(settings.name().name(), ports.clock(), ports.scheduler());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);
         services.add(() -> ServerInterceptors.intercept(service, header, layout));
+        services.add(new StrictGrpcService(local.strict(), ports.clock(), rpcs));
+        services.add(new LockGrpcService(local.strict(), ports.clock(), rpcs));
+        services.add(new FeedGrpcService(local.feeds(), ports.clock(), ports.scheduler(), rpcs));
     }
 
     private Cluster attach() {

@@ -146,6 +146,9 @@ public final class NodeCommand implements Callable<Integer> {
                     + "refused. Default: ${DEFAULT-VALUE}.")
     private int maxSiblings = 100;
 
+    @Mixin
+    private RetainOption retain = new RetainOption();
+
     @Option(
             names = "--default-deadline-ms",
             paramLabel = "MS",
@@ -217,7 +220,8 @@ public final class NodeCommand implements Callable<Integer> {
                 expected,
                 layers.remote(),
                 layout.choice(running),
-                new NodeSettings.StorageChoice(engine, durability, compression, acceptCopy, maxSiblings),
+                new NodeSettings.StorageChoice(
+                        engine, durability, compression, acceptCopy, maxSiblings, retain.retention()),
                 new NodeSettings.RequestLimits(
                         maxValueBytes,
                         Duration.ofMillis(defaultDeadlineMillis),

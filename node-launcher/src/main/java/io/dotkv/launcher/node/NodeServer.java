@@ -13,7 +13,10 @@ import io.dotkv.launcher.pause.Heartbeat;
 import io.dotkv.launcher.pause.HeldCalls;
 import io.dotkv.launcher.pause.ProcessPauses;
 import io.dotkv.launcher.pause.WatchedConnections;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -28,6 +31,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +55,11 @@ final class NodeServer {
     private static final int MAX_CALLS_PER_CONNECTION = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
+    private static final Set<String> FOR_CLIENTS = Set.of(
+            ReplicationServiceGrpc.SERVICE_NAME,
+            StrictServiceGrpc.SERVICE_NAME,
+            LockServiceGrpc.SERVICE_NAME,
+            FeedServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager health = new HealthStatusManager();
     private final Connections connections =
@@ -96,7 +105,7 @@ final class NodeServer {
         for (BindableService service : services) {
             ServerServiceDefinition definition = service.bindService();
             boolean isForClients =
-                    definition.getServiceDescriptor().getName().equals(ReplicationServiceGrpc.SERVICE_NAME);
+                    FOR_CLIENTS.contains(definition.getServiceDescriptor().getName());
             builder.addService(parsed.of(isForClients ? ServerInterceptors.intercept(definition, held) : definition));
         }
         this.server = builder.build();
@@ -132,9 +141,7 @@ final class NodeServer {
         serving = now;
         ServingStatus status = now ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
-        if (names.contains(ReplicationServiceGrpc.SERVICE_NAME)) {
-            health.setStatus(ReplicationServiceGrpc.SERVICE_NAME, status);
-        }
+        names.stream().filter(FOR_CLIENTS::contains).forEach(name -> health.setStatus(name, status));
     }
 
     /** Reports NOT_SERVING from now on, whatever is said later. */

@@ -6,6 +6,7 @@ import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.node.limits.MemoryPlan;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.ScrubSettings;
+import io.dotkv.storage.feed.Retention;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.rocksdb.RocksSettings;
@@ -75,6 +76,7 @@ record NodeSettings(
         shared.put("durability", storage.durability().name().toLowerCase(Locale.ROOT));
         shared.put("compression", storage.compression().name().toLowerCase(Locale.ROOT));
         shared.put("max-siblings", Integer.toString(storage.maxSiblings()));
+        shared.put("retain", storage.retention().millis().toString());
         if (runs(Service.REPLICATION)) {
             shared.put(
                     "layout",
@@ -133,7 +135,8 @@ record NodeSettings(
             StorageSettings.Durability durability,
             RocksSettings.Compression compression,
             boolean acceptsCopy,
-            int maxSiblings) {}
+            int maxSiblings,
+            Retention retention) {}
 
     /**
      * Limits of requests: of the value, and of the time a request gets when its client names none, and at most.

@@ -58,6 +58,14 @@ public final class SimulateCommand extends ConsoleCommand {
     private boolean dataLoss;
 
     @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description =
+                    "basic: plain values and data types. strict: also strict keys. feeds: also feeds, history and "
+                            + "expiry. Default: basic.")
+    private RunOptions.Workload workload = RunOptions.Workload.BASIC;
+
+    @Option(
             names = "--trace",
             description = "Also print every event of fresh seeds; with --seed events are always printed.")
     private boolean trace;
@@ -78,15 +86,14 @@ public final class SimulateCommand extends ConsoleCommand {
         return seed != null ? replay(seed) : runMany();
     }
 
-    private RunOptions options(boolean loses, boolean traced) {
-        RunOptions options = RunOptions.defaults();
+    private RunOptions options() {
+        RunOptions options = RunOptions.defaults().with(workload);
         options = nodes == null ? options : options.withNodes(nodes);
-        options = loses ? options.withDataLoss() : options;
-        return traced ? options.withTrace(console.out()::println) : options;
+        return dataLoss ? options.withDataLoss() : options;
     }
 
     private int replay(long one) {
-        RunResult result = WatchedRun.of(one, options(dataLoss, true));
+        RunResult result = WatchedRun.of(one, options().withTrace(console.out()::println));
         console.out()
                 .println("seed " + one + ": " + result.shape() + "\n"
                         + String.format(
@@ -99,7 +106,7 @@ public final class SimulateCommand extends ConsoleCommand {
                                 result.reads(),
                                 result.retried()));
         if (result.failed()) {
-            report(result, dataLoss);
+            report(result, options());
             return ExitCode.INTERNAL;
         }
         console.out().println("everything held");
@@ -110,11 +117,11 @@ public final class SimulateCommand extends ConsoleCommand {
         Tally tally = new Tally(System.nanoTime());
         try (Interruption interruption = Interruption.showing(() -> show(tally))) {
             for (KnownSeeds.Known known : KnownSeeds.all()) {
-                run(known.seed(), known.dataLoss(), tally);
+                run(known.seed(), known.options(), tally);
             }
             long first = System.nanoTime() >>> 1;
             for (long next = first; tally.seconds() < seconds; next++) {
-                run(next, dataLoss, tally);
+                run(next, options(), tally);
             }
             if (interruption.begun()) {
                 return ExitCode.INTERRUPTED;
@@ -129,21 +136,25 @@ public final class SimulateCommand extends ConsoleCommand {
         console.out().flush();
     }
 
-    private void run(long one, boolean loses, Tally tally) {
-        RunResult result = WatchedRun.of(one, options(loses, trace));
+    private void run(long one, RunOptions options, Tally tally) {
+        RunResult result = WatchedRun.of(one, trace ? options.withTrace(console.out()::println) : options);
         tally.add(result);
         if (result.failed()) {
-            report(result, loses);
+            report(result, options);
         }
     }
 
-    private void report(RunResult result, boolean loses) {
+    private void report(RunResult result, RunOptions options) {
         for (Violation violation : result.violations()) {
             console.out().println("seed " + result.seed() + " failed. " + violation);
         }
         console.out()
-                .println("replay it by: dotkv sim --seed " + result.seed() + (nodes == null ? "" : " --nodes " + nodes)
-                        + (loses ? " --data-loss" : ""));
+                .println("replay it by: dotkv sim --seed " + result.seed()
+                        + (options.nodes().isEmpty() ? "" : " --nodes " + nodes)
+                        + (options.dataLoss() ? " --data-loss" : "")
+                        + (options.workload() == RunOptions.Workload.BASIC
+                                ? ""
+                                : " --workload " + options.workload().name().toLowerCase(Locale.ROOT)));
         console.out().flush();
     }
 

@@ -1,8 +1,11 @@
 package io.dotkv.launcher.transfer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
+import io.dotkv.proto.replication.v1.DataType;
+import io.dotkv.proto.replication.v1.Expiry;
 import io.dotkv.proto.replication.v1.FieldChange;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.SetChange;
@@ -12,7 +15,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the updates that change the data types of a key from one state to another. A counter gets the difference.
@@ -30,6 +36,12 @@ public final class ContentChanges {
     private FieldChange.Builder root = FieldChange.newBuilder();
     private int steps;
     private long bytes;
+
+    /** Of the place that is being changed. */
+    private Map<Expiry, Timestamp> expiries = Map.of();
+
+    /** Of the update that is being made. */
+    private @Nullable Timestamp expiresAt;
 
     private ContentChanges(ByteString key, Consistency consistency) {
         this.key = key;
@@ -55,18 +67,23 @@ public final class ContentChanges {
 
     private void add(List<String> path, Content present, Content wanted) {
         boolean inMap = !path.isEmpty();
+        expiries = DumpEntry.expiries(wanted);
         counter(path, present, wanted);
         if (wanted.hasSet() || inMap) {
             set(
                     elements(present.getSet()),
                     elements(wanted.getSet()),
-                    size -> room(path, size).getSetBuilder());
+                    element -> expiring(DataType.SET, element)
+                            .room(path, element.size())
+                            .getSetBuilder());
         }
         if (wanted.hasRemoveWinsSet() || inMap) {
             set(
                     elements(present.getRemoveWinsSet()),
                     elements(wanted.getRemoveWinsSet()),
-                    size -> room(path, size).getRemoveWinsSetBuilder());
+                    element -> expiring(DataType.REMOVE_WINS_SET, element)
+                            .room(path, element.size())
+                            .getRemoveWinsSetBuilder());
         }
         flags(path, present, wanted);
         registers(path, present, wanted);
@@ -77,6 +94,7 @@ public final class ContentChanges {
 
     private void counter(List<String> path, Content present, Content wanted) {
         if (wanted.hasCounter()) {
+            expiring(DataType.COUNTER, ByteString.EMPTY);
             long before = present.getCounter().getValue();
             long after = wanted.getCounter().getValue();
             long difference = after - before;
@@ -94,15 +112,15 @@ public final class ContentChanges {
         }
     }
 
-    /** The place of a change, after room was made for one of so many bytes. */
+    /** The place of a change, after room was made for one of this element. */
     private interface Room {
-        SetChange.Builder at(long sizeBytes);
+        SetChange.Builder at(ByteString element);
     }
 
     private static void set(Set<ByteString> present, Set<ByteString> wanted, Room room) {
         for (ByteString element : present) {
             if (!wanted.contains(element)) {
-                SetChange.Builder change = room.at(element.size());
+                SetChange.Builder change = room.at(element);
                 if (element.isValidUtf8()) {
                     change.addRemoveBytes(element);
                 } else {
@@ -112,7 +130,7 @@ public final class ContentChanges {
         }
         for (ByteString element : wanted) {
             if (!present.contains(element)) {
-                SetChange.Builder change = room.at(element.size());
+                SetChange.Builder change = room.at(element);
                 if (element.isValidUtf8()) {
                     change.addAddBytes(element);
                 } else {
@@ -133,11 +151,13 @@ public final class ContentChanges {
 
     private void flags(List<String> path, Content present, Content wanted) {
         if (wanted.hasFlag() && !present.hasFlag()) {
+            expiring(DataType.FLAG, ByteString.EMPTY);
             room(path, 0).getFlagBuilder().setEnable(true);
         } else if (!path.isEmpty() && present.hasFlag() && !wanted.hasFlag()) {
             room(path, 0).getFlagBuilder().setReset(true);
         }
         if (wanted.hasDisableWinsFlag() && !present.hasDisableWinsFlag()) {
+            expiring(DataType.DISABLE_WINS_FLAG, ByteString.EMPTY);
             room(path, 0).getDisableWinsFlagBuilder().setDisable(true);
         } else if (!path.isEmpty() && present.hasDisableWinsFlag() && !wanted.hasDisableWinsFlag()) {
             room(path, 0).getDisableWinsFlagBuilder().setReset(true);
@@ -147,6 +167,7 @@ public final class ContentChanges {
     /** The register of the key itself is its plain values, which are put. */
     private void registers(List<String> path, Content present, Content wanted) {
         if (wanted.hasLastWrite() && !wanted.getLastWrite().equals(present.getLastWrite())) {
+            expiring(DataType.LAST_WRITE, ByteString.EMPTY);
             ByteString value = DumpEntry.bytes(wanted.getLastWrite());
             room(path, value.size()).getLastWriteBuilder().setRawValue(value);
         } else if (!path.isEmpty() && present.hasLastWrite() && !wanted.hasLastWrite()) {
@@ -156,6 +177,7 @@ public final class ContentChanges {
         if (path.isEmpty() || siblings.equals(present.getRegister().getValuesList())) {
             return;
         }
+        expiring(DataType.REGISTER, ByteString.EMPTY);
         if (siblings.isEmpty()) {
             room(path, 0).getRegisterBuilder().setClear(true);
         } else if (siblings.size() == 1) {
@@ -201,12 +223,26 @@ public final class ContentChanges {
         return at;
     }
 
+    /** The next changes are of this part. An update has one expiry, so another expiry ends it. */
+    private ContentChanges expiring(DataType type, ByteString element) {
+        Timestamp next = expiries.get(
+                Expiry.newBuilder().setType(type).setElement(element).build());
+        if (!Objects.equals(next, expiresAt)) {
+            cut();
+            expiresAt = next;
+        }
+        return this;
+    }
+
     /** Ends the update. */
     private void cut() {
         if (steps == 0) {
             return;
         }
         updates.add(updateOf(root.build()).setRawKey(key).setConsistency(consistency));
+        if (expiresAt != null) {
+            updates.getLast().setExpiresAt(expiresAt);
+        }
         root = FieldChange.newBuilder();
         steps = 0;
         bytes = 0;

@@ -1,11 +1,15 @@
 package io.dotkv.launcher.transfer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import io.dotkv.proto.replication.v1.Content;
+import io.dotkv.proto.replication.v1.Expiry;
 import io.dotkv.proto.replication.v1.MapValue;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.RegisterValues;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -34,18 +38,26 @@ public record DumpEntry(ByteString key, Content content) {
                 .toList();
     }
 
+    /** When the parts of a content expire. The keys are messages without the time. */
+    static Map<Expiry, Timestamp> expiries(Content content) {
+        Map<Expiry, Timestamp> times = new HashMap<>();
+        content.getExpiriesList()
+                .forEach(each -> times.put(each.toBuilder().clearExpiresAt().build(), each.getExpiresAt()));
+        return times;
+    }
+
     static ByteString bytes(RegisterValue value) {
         return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
     }
 
     /** Whether there are counters, sets, flags, registers or maps. */
     public boolean hasTypes() {
-        return !content.toBuilder().clearRegister().build().equals(Content.getDefaultInstance());
+        return !content.toBuilder().clearRegister().clearExpiries().build().equals(Content.getDefaultInstance());
     }
 
     /** The plain value, when there is one and nothing else. */
     Optional<ByteString> onlyValue() {
-        return content.getRegister().getValuesCount() == 1 && !hasTypes()
+        return content.getRegister().getValuesCount() == 1 && !hasTypes() && content.getExpiriesCount() == 0
                 ? Optional.of(plainValues().getFirst())
                 : Optional.empty();
     }

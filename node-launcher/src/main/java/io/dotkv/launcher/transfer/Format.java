@@ -45,8 +45,8 @@ public enum Format {
         @Override
         public ByteString write(DumpEntry entry) throws BadLine {
             ByteString key = entry.key();
-            ByteString value =
-                    entry.onlyValue().orElseThrow(() -> new BadLine("only one plain value can be written; use jsonl"));
+            ByteString value = entry.onlyValue()
+                    .orElseThrow(() -> new BadLine("only one plain value without expiry can be written; use jsonl"));
             if (indexOf(key, '\t') >= 0 || indexOf(key, '\n') >= 0 || indexOf(value, '\n') >= 0) {
                 throw new BadLine("a tab in the key or a line break cannot be written as key, tab, value; use jsonl");
             }

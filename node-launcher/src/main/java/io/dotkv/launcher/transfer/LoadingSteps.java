@@ -3,6 +3,7 @@ package io.dotkv.launcher.transfer;
 import com.google.protobuf.ByteString;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
+import io.dotkv.proto.replication.v1.DataType;
 import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.PipelineRequest;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * The operations by which one entry is loaded, one after the other. One plain value is one put. Several are put with
@@ -30,7 +32,7 @@ final class LoadingSteps {
         this.consistency = consistency;
         List<ByteString> values = entry.plainValues();
         if (values.size() == 1) {
-            next.add(put(values.getFirst(), ""));
+            next.add(put(0, ""));
         } else if (values.size() > 1) {
             next.add(PipelineRequest.newBuilder()
                     .setGet(GetRequest.newBuilder()
@@ -55,8 +57,9 @@ final class LoadingSteps {
     void answered(PipelineResponse response) {
         if (response.hasGet()) {
             // Newest first, each before those that are there already: the oldest is put first.
-            entry.plainValues()
-                    .forEach(value -> next.addFirst(put(value, response.getGet().getContext())));
+            IntStream.range(0, entry.plainValues().size())
+                    .forEach(position ->
+                            next.addFirst(put(position, response.getGet().getContext())));
         } else if (response.hasRead()) {
             updates(response.getRead().getContent());
         }
@@ -69,10 +72,14 @@ final class LoadingSteps {
                         .build()));
     }
 
-    private PipelineRequest put(ByteString value, String context) {
+    private PipelineRequest put(int position, String context) {
+        PutRequest.Builder put = PutRequest.newBuilder();
+        ByteString value = entry.plainValues().get(position);
+        entry.content().getExpiriesList().stream()
+                .filter(expiry -> expiry.getType() == DataType.REGISTER && expiry.getPosition() == position)
+                .forEach(expiry -> put.setExpiresAt(expiry.getExpiresAt()));
         return PipelineRequest.newBuilder()
-                .setPut(PutRequest.newBuilder()
-                        .setRawKey(entry.key())
+                .setPut(put.setRawKey(entry.key())
                         .setRawValue(value)
                         .setContext(context)
                         .setConsistency(consistency)

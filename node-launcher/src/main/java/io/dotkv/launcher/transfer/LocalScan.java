@@ -64,8 +64,10 @@ public final class LocalScan implements EntrySource {
 
     private Content content(KeyedRow row) throws CallFailed {
         try {
-            return Content.of(
-                    row.getRow().getLeavesList().stream().map(LocalScan::leaf).toList());
+            return Content.of(row.getRow().getLeavesList().stream()
+                    .map(LocalScan::leaf)
+                    .filter(leaf -> !leaf.isExpiredAt(System.currentTimeMillis()))
+                    .toList());
         } catch (MalformedException unknownType) {
             throw CallFailed.ofRefusal(
                     client.endpoints().getFirst(),
@@ -81,6 +83,7 @@ public final class LocalScan implements EntrySource {
                 new io.dotkv.kernel.Dot(new Actor(dot.getNode(), dot.getBoot()), dot.getCounter()),
                 Bytes.wrap(leaf.getPath().toByteArray()),
                 new HybridTime(leaf.getTime()),
-                Bytes.wrap(leaf.getPayload().toByteArray()));
+                Bytes.wrap(leaf.getPayload().toByteArray()),
+                leaf.getExpiresMillis());
     }
 }

@@ -12,40 +12,44 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes that formed a cluster and whose traffic to each other can be cut; that of clients never is. Each node
+ * Nodes that formed a cluster and whose traffic to each other can be cut; that of clients never is. Each node
  * finds the others by name, and each name at an address of loopback of its own, where a {@link SilentLink} leads to the
  * other node.
  */
 final class CutNetwork implements AutoCloseable {
-    private static final int NODES = 3;
+    private final int size;
+    private final Path folder;
 
     private final List<RunningNode> nodes = new ArrayList<>();
     /** By who dials and who is dialled; null on the diagonal. */
-    private final @Nullable SilentLink[][] links = new @Nullable SilentLink[NODES][NODES];
+    private final @Nullable SilentLink[][] links;
 
     /** A cluster whose every node serves. */
-    CutNetwork(Path folder) {
-        List<Integer> ports = IntStream.range(0, NODES)
+    CutNetwork(Path folder, int size) {
+        this.size = size;
+        this.folder = folder;
+        this.links = new @Nullable SilentLink[size][size];
+        List<Integer> ports = IntStream.range(0, size)
                 .mapToObj(node -> RunningNode.freePort())
                 .toList();
-        String seeds = IntStream.range(0, NODES)
+        String seeds = IntStream.range(0, size)
                 .mapToObj(node -> host(node) + ":" + ports.get(node))
                 .collect(Collectors.joining(","));
-        for (int from = 0; from < NODES; from++) {
+        for (int from = 0; from < size; from++) {
             StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-            for (int to = 0; to < NODES; to++) {
+            for (int to = 0; to < size; to++) {
                 String address = from == to ? "127.0.0.1" : "127.0." + (from + 1) + "." + (to + 1);
                 hosts.append(address).append(' ').append(host(to)).append('\n');
                 if (from != to) {
                     links[from][to] = new SilentLink(address, ports.get(to));
                 }
             }
-            nodes.add(start(from, ports.get(from), seeds, folder, hosts.toString()));
+            nodes.add(start(from, ports.get(from), seeds, hosts.toString()));
         }
         nodes.forEach(RunningNode::awaitServing);
     }
 
-    private static RunningNode start(int node, int port, String seeds, Path folder, String hosts) {
+    private RunningNode start(int node, int port, String seeds, String hosts) {
         Path file = folder.resolve("hosts" + node);
         try {
             Files.writeString(file, hosts);
@@ -60,7 +64,7 @@ final class CutNetwork implements AutoCloseable {
                         "--seeds",
                         seeds,
                         "--expect",
-                        String.valueOf(NODES),
+                        String.valueOf(size),
                         "--advertise",
                         advertised)
                 .startWithHosts(file);
@@ -74,9 +78,13 @@ final class CutNetwork implements AutoCloseable {
         return nodes.get(number - 1);
     }
 
+    void restart(int number) {
+        node(number).startWithHosts(folder.resolve("hosts" + (number - 1))).awaitServing();
+    }
+
     /** What the node sends reaches no other any more. */
     void cutFrom(int number) {
-        for (int other = 0; other < NODES; other++) {
+        for (int other = 0; other < size; other++) {
             if (other != number - 1) {
                 links[number - 1][other].silenceThere();
                 links[other][number - 1].silenceBack();
@@ -86,7 +94,7 @@ final class CutNetwork implements AutoCloseable {
 
     /** What others send does not reach the node any more. */
     void cutTo(int number) {
-        for (int other = 0; other < NODES; other++) {
+        for (int other = 0; other < size; other++) {
             if (other != number - 1) {
                 links[number - 1][other].silenceBack();
                 links[other][number - 1].silenceThere();

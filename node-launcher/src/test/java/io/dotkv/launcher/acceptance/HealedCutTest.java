@@ -33,7 +33,7 @@ final class HealedCutTest {
 
     @BeforeEach
     void startThree(@TempDir Path folder) {
-        network = new CutNetwork(folder);
+        network = new CutNetwork(folder, 3);
     }
 
     @Test

@@ -236,7 +236,11 @@ public final class Convergence {
                 throttle::after,
                 ended -> surroundings.scheduler().execute(() -> ended(node, part, ended)));
         running.put(node, new Running(pull, part, nowNanos()));
-        pull.start(current.placement(), number.getAsInt(), part.partitions());
+        pull.start(
+                current.placement(),
+                number.getAsInt(),
+                part.partitions(),
+                surroundings.clock().wallMillis());
     }
 
     /**

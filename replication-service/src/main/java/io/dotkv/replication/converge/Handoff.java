@@ -91,9 +91,8 @@ public final class Handoff {
         pull.start(
                 current.placement(),
                 current.agreement().numberOf(node).getAsInt(),
-                missing.stream()
-                        .map(ReleasedPartition::partition)
-                        .collect(Collectors.toCollection(LinkedHashSet::new)));
+                missing.stream().map(ReleasedPartition::partition).collect(Collectors.toCollection(LinkedHashSet::new)),
+                0);
     }
 
     private void ended(NodeId node, List<ReleasedPartition> partitions, Pull.Ended ended) {

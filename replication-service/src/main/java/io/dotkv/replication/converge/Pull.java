@@ -58,7 +58,7 @@ final class Pull {
         this.onEnd = onEnd;
     }
 
-    void start(long placement, int ownNumber, Set<PartitionId> shared) {
+    void start(long placement, int ownNumber, Set<PartitionId> shared, long wallMillis) {
         ReplicaClient.onEnd(own.clocks(shared), outcome -> {
             if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
                 copied = clocks.stream()
@@ -68,7 +68,8 @@ final class Pull {
                 if (clocks.size() < shared.size()) {
                     trouble = (shared.size() - clocks.size()) + " partitions are not held there";
                 }
-                ReplicaClient.onEnd(peer.pull(new Requests.Pull(placement, ownNumber, clocks), this::take), this::end);
+                ReplicaClient.onEnd(
+                        peer.pull(new Requests.Pull(placement, ownNumber, clocks, wallMillis), this::take), this::end);
             } else {
                 ownForgot = outcome instanceof Outcome.Refused<List<PartitionClock>>(Refusal refusal)
                         && refusal.reason() == Refusal.Reason.NO_ACTOR;

@@ -17,7 +17,8 @@ final class BatchGets implements BatchResults<GetResponse, GetManyResponse> {
     private static final int USUAL_MAX_BYTES = 8 << 20;
 
     private static final GetResult LEFT_OUT = failure(StatusTable.of(new Failure(
-            Failure.Reason.ANSWER_TOO_LARGE, "The result does not fit into this answer. Get the key in another call.")));
+            Failure.Reason.ANSWER_TOO_LARGE,
+            "The result does not fit into this answer. Get the key in another call.")));
     private static final GetResult NO_ROOM = failure(StatusTable.tooManyAnswers());
 
     /** Kept for each get: one of the failures above, or the tag and the length of a result. */

@@ -44,7 +44,8 @@ record BatchRpc(ReplicationGrpcService service, AnswerRoom.Share room, long dead
     }
 
     void deleteMany(DeleteManyRequest request, RpcAnswer<DeleteManyResponse> answer) {
-        BiConsumer<DeleteRequest, RpcAnswer<DeleteResponse>> delete = (one, slot) -> service.delete(one, deadlineNanos, slot);
+        BiConsumer<DeleteRequest, RpcAnswer<DeleteResponse>> delete =
+                (one, slot) -> service.delete(one, deadlineNanos, slot);
         try {
             BatchCodec.checkWrites("deletes", request.getDeletesCount());
             var results = BatchWrites.ofDeletes(request.getDeletesCount());

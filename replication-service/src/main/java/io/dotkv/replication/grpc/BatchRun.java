@@ -63,7 +63,9 @@ final class BatchRun<Q extends Message, R, T> {
 
     void start() throws FailureException {
         // The requests stay in memory until the last one has ended, each with a result of at least 256 bytes.
-        if (!room.grow(requests.stream().mapToLong(request -> 256L + request.getSerializedSize()).sum())) {
+        if (!room.grow(requests.stream()
+                .mapToLong(request -> 256L + request.getSerializedSize())
+                .sum())) {
             throw new FailureException(NO_ROOM);
         }
         answer.begun(call);
@@ -84,7 +86,7 @@ final class BatchRun<Q extends Message, R, T> {
             fail(failure.status());
         } catch (RuntimeException defect) {
             LOG.error("A batch failed with an internal error.", defect);
-            fail(StatusTable.of(ReplicationGrpcService.INTERNAL_ERROR));
+            fail(StatusTable.of(Rpcs.INTERNAL_ERROR));
         }
     }
 

@@ -27,6 +27,9 @@ final class BatchWrites<R, E extends Message, T> implements BatchResults<R, T> {
     /** The rest of 4 MiB is for the writes in flight, with contexts of 16 KiB, and for those that do not begin. */
     private static final int FULL_BYTES = 1500 << 10;
 
+    /** A put whose condition fails has the current values only if they are small. */
+    private static final int CURRENT_BYTES = 16 << 10;
+
     private static final Status NOT_BEGUN = StatusTable.of(new WriteResult.NotApplied(
             new Failure(
                     Failure.Reason.ANSWER_TOO_LARGE,
@@ -40,7 +43,8 @@ final class BatchWrites<R, E extends Message, T> implements BatchResults<R, T> {
     private final Function<List<E>, T> ofAll;
     private long bytes;
 
-    private BatchWrites(int count, Function<R, E> ofResponse, Function<Status, E> ofFailure, Function<List<E>, T> ofAll) {
+    private BatchWrites(
+            int count, Function<R, E> ofResponse, Function<Status, E> ofFailure, Function<List<E>, T> ofAll) {
         this.results = new ArrayList<>(Collections.nCopies(count, ofFailure.apply(NOT_BEGUN)));
         this.ofResponse = ofResponse;
         this.ofFailure = ofFailure;
@@ -50,8 +54,15 @@ final class BatchWrites<R, E extends Message, T> implements BatchResults<R, T> {
     static BatchResults<PutResponse, PutManyResponse> ofPuts(int count) {
         return new BatchWrites<PutResponse, PutResult, PutManyResponse>(
                 count,
-                response -> PutResult.newBuilder().setPut(response).build(),
-                status -> PutResult.newBuilder().setFailure(BatchCodec.failure(status)).build(),
+                response -> PutResult.newBuilder()
+                        .setPut(
+                                response.getSerializedSize() > CURRENT_BYTES
+                                        ? response.toBuilder().clearCurrent().build()
+                                        : response)
+                        .build(),
+                status -> PutResult.newBuilder()
+                        .setFailure(BatchCodec.failure(status))
+                        .build(),
                 all -> PutManyResponse.newBuilder().addAllResults(all).build());
     }
 
@@ -59,7 +70,9 @@ final class BatchWrites<R, E extends Message, T> implements BatchResults<R, T> {
         return new BatchWrites<DeleteResponse, DeleteResult, DeleteManyResponse>(
                 count,
                 response -> DeleteResult.newBuilder().setDelete(response).build(),
-                status -> DeleteResult.newBuilder().setFailure(BatchCodec.failure(status)).build(),
+                status -> DeleteResult.newBuilder()
+                        .setFailure(BatchCodec.failure(status))
+                        .build(),
                 all -> DeleteManyResponse.newBuilder().addAllResults(all).build());
     }
 

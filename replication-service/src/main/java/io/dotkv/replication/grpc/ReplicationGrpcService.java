@@ -1,6 +1,7 @@
 package io.dotkv.replication.grpc;
 
 import static io.dotkv.replication.grpc.RpcAnswer.unary;
+import static io.dotkv.replication.grpc.Rpcs.serve;
 
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
@@ -11,6 +12,8 @@ import io.dotkv.proto.replication.v1.DeleteManyRequest;
 import io.dotkv.proto.replication.v1.DeleteManyResponse;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResponse;
+import io.dotkv.proto.replication.v1.ExpireRequest;
+import io.dotkv.proto.replication.v1.ExpireResponse;
 import io.dotkv.proto.replication.v1.ExplainRequest;
 import io.dotkv.proto.replication.v1.ExplainResponse;
 import io.dotkv.proto.replication.v1.GetManyRequest;
@@ -36,39 +39,23 @@ import io.dotkv.proto.replication.v1.ScrubRequest;
 import io.dotkv.proto.replication.v1.ScrubResponse;
 import io.dotkv.proto.replication.v1.UpdateRequest;
 import io.dotkv.proto.replication.v1.UpdateResponse;
-import io.dotkv.replication.Failure;
 import io.dotkv.replication.Replication;
 import io.dotkv.replication.ReplicationAdmin;
 import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.ConvergenceCodec;
 import io.dotkv.replication.grpc.codec.ExplainCodec;
-import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.dotkv.replication.grpc.codec.ScrubCodec;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Offers the replication layer over gRPC. Each rpc is decoded and checked, handed to the layer, and its result encoded;
  * unary calls and pipelines share this. Handlers never block, so they may run on an event loop.
  */
 public final class ReplicationGrpcService extends ReplicationServiceImplBase {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicationGrpcService.class);
-    private static final long MOST_AHEAD_NANOS = 100_000_000;
-    private static final long LEAST_AHEAD_NANOS = 40_000_000;
-    static final Failure INTERNAL_ERROR = new Failure(
-            Failure.Reason.INTERNAL,
-            "Internal error of this node; the outcome of the operation is unknown. See the node's log.");
 
     private final Replication replication;
     private final ReplicationAdmin admin;
@@ -87,7 +74,8 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
         this.replication = replication;
         this.admin = admin;
         this.clock = clock;
-        this.codec = new ReplicationRequestCodec(settings.maxValueBytes(), settings.isSloppy(), requestIds);
+        this.codec = new ReplicationRequestCodec(
+                settings.maxValueBytes(), settings.isSloppy(), requestIds, clock::wallMillis);
         this.settings = settings;
         this.room = new AnswerRoom(settings.maxWaitingAnswerBytes());
     }
@@ -98,7 +86,23 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
     }
 
     void put(PutRequest request, long deadlineNanos, RpcAnswer<PutResponse> answer) {
-        serve(() -> codec.decode(request, deadlineNanos), replication::write, ReplicationAnswerCodec::put, answer);
+        serve(
+                () -> codec.decode(request, deadlineNanos),
+                replication::write,
+                ReplicationAnswerCodec::put,
+                request.getIfAbsent() || request.getIfFound() || request.getIfContext()
+                        ? new ConditionalPut(this, request, deadlineNanos, answer)
+                        : answer);
+    }
+
+    @Override
+    public void expire(ExpireRequest request, StreamObserver<ExpireResponse> out) {
+        long deadlineNanos = deadlineNanos();
+        serve(
+                () -> codec.decode(request, deadlineNanos),
+                replication::write,
+                (write, result) -> ReplicationAnswerCodec.expire(result),
+                unary(out));
     }
 
     @Override
@@ -218,60 +222,7 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
         out.onCompleted();
     }
 
-    /** Reads an operation from a request. */
-    @FunctionalInterface
-    private interface Decode<O> {
-        O decode() throws FailureException;
-    }
-
-    /** Writes the result of an operation as a response. */
-    @FunctionalInterface
-    private interface Encode<O, R, T> {
-        T encode(O operation, R result) throws FailureException;
-    }
-
-    private static <O, R, T> void serve(
-            Decode<O> decode, Function<O, CompletionStage<R>> call, Encode<O, R, T> encode, RpcAnswer<T> answer) {
-        O operation;
-        try {
-            operation = decode.decode();
-        } catch (FailureException invalid) {
-            answer.failed(invalid.status());
-            return;
-        }
-        CompletionStage<R> stage = call.apply(operation);
-        answer.begun(stage);
-        var _ = stage.whenComplete((result, error) -> {
-            if (error instanceof CancellationException) {
-                return;
-            }
-            try {
-                if (error != null) {
-                    LOG.error("An operation failed with an internal error.", error);
-                    throw new FailureException(INTERNAL_ERROR);
-                }
-                answer.done(encode.encode(operation, result));
-            } catch (FailureException failure) {
-                answer.failed(failure.status());
-            }
-        });
-    }
-
-    /** When to end a call: a little before its client does, so that the client gets to know why. */
     private long deadlineNanos() {
-        Deadline deadline = Context.current().getDeadline();
-        if (deadline == null) {
-            return clock.monotonicNanos() + settings.defaultDeadlineNanos();
-        }
-        long leftNanos = deadline.timeRemaining(TimeUnit.NANOSECONDS);
-        return clock.monotonicNanos() + Math.min(leftNanos - aheadNanos(leftNanos), settings.maxDeadlineNanos());
-    }
-
-    /**
-     * A twentieth of the time, 0.1 s at most, and what a busy machine needs to send an answer at least; of a very short
-     * time a quarter.
-     */
-    static long aheadNanos(long leftNanos) {
-        return Math.min(leftNanos / 4, Math.clamp(leftNanos / 20, LEAST_AHEAD_NANOS, MOST_AHEAD_NANOS));
+        return Rpcs.deadlineNanos(clock, settings, 0);
     }
 }

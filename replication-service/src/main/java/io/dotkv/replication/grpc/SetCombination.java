@@ -64,7 +64,9 @@ final class SetCombination implements BatchResults<ReadResponse, CombineSetsResp
         SetValue set = request.getSets(index).getRemoveWins() ? content.getRemoveWinsSet() : content.getSet();
         List<ByteString> all = new ArrayList<>(set.getElementsList().asByteStringList());
         all.addAll(set.getRawElementsList());
-        long bytes = all.stream().mapToLong(element -> ELEMENT_BYTES + element.size()).sum();
+        long bytes = all.stream()
+                .mapToLong(element -> ELEMENT_BYTES + element.size())
+                .sum();
         inputBytes += bytes;
         if (inputBytes > MAX_INPUT_BYTES) {
             throw refusal(
@@ -94,7 +96,8 @@ final class SetCombination implements BatchResults<ReadResponse, CombineSetsResp
                 set.addRawElements(element);
             }
         }
-        CombineSetsResponse response = CombineSetsResponse.newBuilder().setSet(set).build();
+        CombineSetsResponse response =
+                CombineSetsResponse.newBuilder().setSet(set).build();
         if (response.getSerializedSize() > maxBytes) {
             throw refusal(
                     Failure.Reason.ANSWER_TOO_LARGE,

@@ -18,6 +18,7 @@ import io.dotkv.replication.ScrubJob;
 import io.dotkv.replication.ScrubListener;
 import io.dotkv.replication.ScrubResult;
 import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.hint.FallbackProposer;
 import io.dotkv.replication.ports.PullPrompt;
 import io.dotkv.replication.ports.ReplicationPorts;
@@ -38,6 +39,8 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.TokenCodec.RefusedException;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
+import io.dotkv.replication.strict.GroupSweeper;
+import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.Storage;
 import java.util.Optional;
@@ -63,6 +66,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final @Nullable OwnStorage own;
     private final LocalReplicationAdmin admin;
     private final FallbackProposer fallbacks;
+    private final StrictKeys strict;
+    private final Feeds feeds;
     private final Subscription watch;
     private volatile @Nullable Topology topology;
 
@@ -98,6 +103,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
         this.fallbacks = new FallbackProposer(cluster);
+        this.strict = new StrictKeys(requests, ports.random().fork());
+        this.feeds = new Feeds(requests, ports.scheduler(), strict);
+        own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
     }
 
@@ -114,6 +122,16 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
     }
 
+    /** The linearizable keys. */
+    public StrictKeys strict() {
+        return strict;
+    }
+
+    /** The change feeds. */
+    public Feeds feeds() {
+        return feeds;
+    }
+
     /** The layer as operators see it. */
     public ReplicationAdmin admin() {
         return admin;
@@ -126,6 +144,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
             Mutation<DotSet> mutation = current.tokens().decode(write.mutation(), partition);
             return newest -> {
                 PendingWrite pending = new PendingWrite(write, mutation, newest, requests);
+                if (mutation.dependsOnState()) {
+                    return pending.startAfterRead();
+                }
                 return mutation.context().isPresent()
                                 || own == null
                                 || !own.mayLag(newest, partition, pending.coordinator())
@@ -165,7 +186,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
             return newest -> new PendingRead(read, session, newest, requests).start(result -> switch (result) {
                 case RowResult.Joined joined -> {
                     counters.reads.increment();
-                    yield view.apply(joined, newest);
+                    yield view.apply(
+                            new RowResult.Joined(
+                                    joined.row().liveAt(ports.clock().wallMillis()), joined.answeredBy()),
+                            newest);
                 }
                 case RowResult.Failed(Failure failure) -> counted.apply(failure);
             });
@@ -175,8 +199,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
     @Override
     public CompletionStage<ScanResult> scan(Operation.Scan scan) {
         return serve(scan, scans, ScanResult.Failed::new, current -> {
-            Bytes after =
-                    scan.page().isPresent() ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range()) : Bytes.EMPTY;
+            Bytes after = scan.page().isPresent()
+                    ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
+                    : Bytes.EMPTY;
             return newest -> new PendingScan(scan, after, newest, scans).start();
         });
     }

@@ -135,7 +135,7 @@ final class OwnStorage implements RowCheck.Mender {
 
     /** Writes a value that a scrub has found again, as an event that replaces the dot that it had. */
     @Override
-    public void mend(Key key, Dot dot, Bytes payload, Consumer<Boolean> onEnd) {
+    public void mend(Key key, Dot dot, Bytes payload, long expiresMillis, Consumer<Boolean> onEnd) {
         Topology current = topology;
         // Of dot and payload: a second scrub that finds the same makes the same write.
         String requestId = "scrub " + dot + " " + payload.hashCode();
@@ -145,7 +145,8 @@ final class OwnStorage implements RowCheck.Mender {
             onEnd.accept(false);
             return;
         }
-        Mutation<DotSet> mutation = new Mutation.Replace<>(Optional.of(payload), Optional.of(DotSet.of(dot)));
+        Mutation<DotSet> mutation = new Mutation.Replace<>(
+                Optional.of(payload), Optional.of(DotSet.of(dot)), expiresMillis, Mutation.Expected.ANYTHING);
         var _ = new PendingWrite(write, mutation, current, requests).start().whenComplete((result, failure) -> {
             boolean isApplied = result instanceof WriteResult.Applied;
             if (!isApplied) {
@@ -205,7 +206,12 @@ final class OwnStorage implements RowCheck.Mender {
                         votes = assignment.held().isEmpty()
                                 || ack.notVoting().size() < assignment.held().size();
                     }
+                    boolean wasReady = assigned;
                     carryOut(bootstrap.assigned(outcome, nowNanos()));
+                    if (assigned && !wasReady && !votes) {
+                        // Pulls from before the boot do not count for a vote.
+                        pullNow();
+                    }
                 }));
     }
 

@@ -216,6 +216,12 @@ public final class StorageBootstrap {
                     + "process after the other is stopped, or move its folder away and choose another "
                     + "name."));
         }
+        if (!hasActor
+                && boot != null
+                && agreement.state().member(current.self()).orElseThrow().boot() < boot.number()) {
+            // The version that comes with a boot is the floor of ballots, so it must not be from before the boot.
+            return List.of();
+        }
         Retirements retirements = retirements(agreement, current.self());
         boolean isKnown = isToldOfHandOver
                 && agreement.layout().version() == placement

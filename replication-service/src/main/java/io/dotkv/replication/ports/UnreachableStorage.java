@@ -19,6 +19,9 @@ import io.dotkv.storage.StorageDescription;
 import io.dotkv.storage.StorageUse;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,21 @@ public class UnreachableStorage implements Storage {
 
     @Override
     public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+        return unreachable();
+    }
+
+    @Override
+    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
+        return unreachable();
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<Key>>> dueGroups() {
+        return unreachable();
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
         return unreachable();
     }
 

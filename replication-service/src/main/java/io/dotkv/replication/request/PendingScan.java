@@ -12,6 +12,7 @@ import io.dotkv.replication.ScanResult;
 import io.dotkv.replication.ScanResult.Entry;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
+import io.dotkv.replication.route.PlainView;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.ScanTargets;
 import io.dotkv.replication.route.Topology;
@@ -177,7 +178,12 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     private ScanResult page(List<KeyedRow> rows, Optional<Key> after) {
         List<Entry> entries = new ArrayList<>(rows.size());
         long bytes = 0;
-        for (KeyedRow keyed : rows) {
+        long wallMillis = port.clock().wallMillis();
+        for (KeyedRow stored : rows) {
+            KeyedRow keyed = new KeyedRow(stored.key(), stored.row().liveAt(wallMillis));
+            if (keyed.row().leaves().isEmpty()) {
+                continue;
+            }
             Entry entry;
             try {
                 entry = entry(keyed);

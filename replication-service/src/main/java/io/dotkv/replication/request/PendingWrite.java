@@ -4,9 +4,11 @@ import com.google.common.collect.Maps;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.Failure;
 import io.dotkv.replication.Operation;
 import io.dotkv.replication.WriteResult;
 import io.dotkv.replication.route.Candidates;
+import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.Topology.Fallback;
@@ -20,7 +22,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The shell of one {@link WriteCoordination}. */
 public final class PendingWrite extends RunningCoordination<WriteEffect> implements MutationListener {
@@ -150,7 +154,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         StampedWrite made = coordination.assignment();
         return made != null && failed instanceof WriteResult.Unknown unknown
                 ? again.start(() -> again.coordination.goOn(made, unknown.acknowledgedBy()))
-                : again.start();
+                : mutation.dependsOnState() ? again.startAfterRead() : again.start();
     }
 
     /** The replica that is asked to coordinate. */
@@ -167,6 +171,45 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     public CompletionStage<WriteResult> startAfter(CompletionStage<Void> first) {
         var _ = first.whenComplete((done, failure) -> start());
         return result;
+    }
+
+    /**
+     * Begins a write that depends on the state of its key. It reads the key at the level of the write, and sends the
+     * result to a replica that has answered. Only that one may coordinate.
+     */
+    public CompletionStage<WriteResult> startAfterRead() {
+        if (!port.admission().enter(0)) {
+            return start(() ->
+                    coordination.fail(FailureMessages.overloaded(FailureMessages.subject(write), "too many requests")));
+        }
+        Operation.Read read = new Operation.Read(write.key(), write.level(), write.deadlineNanos());
+        var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
+                .start(Function.identity())
+                .thenAccept(answer -> {
+                    switch (answer) {
+                        case RowResult.Joined joined -> startWith(joined);
+                        case RowResult.Failed(Failure failure) -> {
+                            var _ = start(() -> coordination.fail(failure));
+                        }
+                    }
+                });
+        return result;
+    }
+
+    private void startWith(RowResult.Joined read) {
+        int first = IntStream.range(0, replicas.length)
+                .filter(index -> read.answeredBy().contains(replicas[index].node()))
+                .findFirst()
+                .orElse(0);
+        Delta state = ReadCoordination.repair(write.key(), read.row());
+        replicas[first].apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
+            topology.saw(outcome);
+            var _ = start(() -> outcome instanceof Outcome.Done<Long>
+                    ? coordination.startAt(1L << first)
+                    : coordination.fail(new Failure(
+                            Failure.Reason.REFUSED_BY_REPLICAS,
+                            FailureMessages.subject(write) + " was not done: " + outcome.trouble() + ". Retry.")));
+        });
     }
 
     private void answer(WriteResult answer) {

@@ -9,6 +9,7 @@ import io.dotkv.replication.Failure;
 import io.dotkv.replication.Operation;
 import io.dotkv.replication.ReadResult;
 import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.PlainView;
 import io.dotkv.replication.route.Topology;
 import java.util.List;
 

@@ -81,6 +81,11 @@ public final class Timers {
         set--;
     }
 
+    /** Runs a task on the scheduler after a pause. For rare ones that are never stopped. */
+    public void run(Runnable task, long delayNanos) {
+        scheduler.schedule(task, delayNanos);
+    }
+
     private void turn() {
         Alarm due = takeDue();
         while (due != null) {

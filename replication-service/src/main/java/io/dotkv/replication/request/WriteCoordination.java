@@ -50,6 +50,7 @@ final class WriteCoordination {
     private final AckTracker acks;
     private long reachable;
     private long keptFor;
+    private long eligible = ~0L;
     private int coordinator;
     private @Nullable StampedWrite assignment;
     private boolean answered;
@@ -72,7 +73,7 @@ final class WriteCoordination {
         if (!candidates.writes().isReachedBy(~0L)) {
             return notApplied(FailureMessages.levelImpossible(subject(), candidates, candidates.writes()));
         }
-        long coordinators = reachable & candidates.readers();
+        long coordinators = reachable & candidates.readers() & eligible;
         return coordinators == 0 || !candidates.writes().isReachedBy(candidates.withFallbacks(reachable))
                 ? notApplied(FailureMessages.tooFew(subject(), candidates, candidates.writes(), reachable))
                 : askToCoordinate(Long.numberOfTrailingZeros(coordinators));
@@ -161,7 +162,7 @@ final class WriteCoordination {
                 .map(Leaf::dot)
                 .filter(dot -> !delta.events().contains(dot))
                 .toList();
-        return new Delta(delta.key(), own, delta.context().sparing(DotSet.of(others)), delta.events());
+        return new Delta(delta.key(), own, delta.context().sparing(DotSet.of(others)), delta.events(), delta.history());
     }
 
     /** The fallback of a replica has finished with the delta. */
@@ -193,6 +194,17 @@ final class WriteCoordination {
                 dot()));
     }
 
+    /** Begins with only these replicas as possible coordinators. */
+    List<WriteEffect> startAt(long replicas) {
+        eligible = replicas;
+        return start();
+    }
+
+    /** The write cannot begin. */
+    List<WriteEffect> fail(Failure failure) {
+        return answered ? List.of() : notApplied(failure);
+    }
+
     private List<WriteEffect> coordinatorRefused(Refusal refusal) {
         boolean elsewhere = mayBeTriedElsewhere(refusal.reason());
         if (elsewhere && refusal.reason() == Refusal.Reason.UNREACHABLE) {
@@ -204,7 +216,7 @@ final class WriteCoordination {
         if (elsewhere && !candidates.writes().isReachedBy(candidates.withFallbacks(reachable))) {
             return notApplied(FailureMessages.tooFew(subject(), candidates, candidates.writes(), reachable));
         }
-        long next = reachable & candidates.readers() & -(2L << coordinator);
+        long next = reachable & candidates.readers() & eligible & -(2L << coordinator);
         return elsewhere && next != 0
                 ? askToCoordinate(Long.numberOfTrailingZeros(next))
                 : notApplied(
@@ -226,7 +238,12 @@ final class WriteCoordination {
                     STOPPING,
                     UNREACHABLE,
                     NOT_UNDERSTOOD -> true;
-            case STALE_PLACEMENT, EXPIRED, CONTEXT_FROM_NOWHERE, TOO_MANY_SIBLINGS, CHANGE_IMPOSSIBLE -> false;
+            case STALE_PLACEMENT,
+                    EXPIRED,
+                    CONTEXT_FROM_NOWHERE,
+                    TOO_MANY_SIBLINGS,
+                    CHANGE_IMPOSSIBLE,
+                    CONDITION_FAILED -> false;
         };
     }
 

@@ -141,6 +141,7 @@ public final class FailureMessages {
                                 + "the new context. If the context was not altered, the node has lost data; see its "
                                 + "log.");
             case TOO_MANY_SIBLINGS -> new Failure(Reason.TOO_MANY_SIBLINGS, told.strip());
+            case CONDITION_FAILED -> new Failure(Reason.CONDITION_FAILED, told.strip());
             case CHANGE_IMPOSSIBLE -> new Failure(Reason.CHANGE_IMPOSSIBLE, told.strip());
             case EXPIRED -> new Failure(Reason.DEADLINE, told + "Its deadline passed. Retry with a longer deadline.");
             case OVERLOADED -> new Failure(Reason.OVERLOADED, told + "Retry later.");

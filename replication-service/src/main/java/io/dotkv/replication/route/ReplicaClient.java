@@ -11,6 +11,8 @@ import io.dotkv.storage.Outcome;
 import io.dotkv.storage.Refusal;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.Storage;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -179,6 +181,15 @@ public final class ReplicaClient {
                 appliesEnded.incrementAndGet();
                 taker.accept(outcome);
             });
+        } else {
+            taker.accept(full());
+        }
+    }
+
+    public void paxos(PaxosCall call, Consumer<Outcome<PaxosReply>> taker) {
+        long size = call.sizeBytes();
+        if (enter(size)) {
+            finish(storage.paxos(call), size, taker);
         } else {
             taker.accept(full());
         }

@@ -16,6 +16,7 @@ import io.dotkv.replication.Failure.Reason;
 import io.dotkv.replication.PageToken;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.ScanRange;
+import io.dotkv.storage.feed.FeedPosition;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.SortedMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -33,6 +35,7 @@ import javax.crypto.spec.SecretKeySpec;
  * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
  * context  kind 0x11, body: varint partition, dot set
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
+ * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions
  * </pre>
  *
  * <p>A context that a client could make up might name writes that are still to come, and the store would drop those as
@@ -47,6 +50,8 @@ public final class TokenCodec {
 
     private static final int CONTEXT = 0x11;
     private static final int PAGE = 0x12;
+    private static final int FEED = 0x13;
+    private static final int MAX_FEED_CHARACTERS = 8 << 20;
     private static final int CLUSTER_BYTES = 8;
     private static final int MAC_BYTES = 16;
     private static final Base64.Encoder TO_TEXT = Base64.getUrlEncoder().withoutPadding();
@@ -87,10 +92,16 @@ public final class TokenCodec {
     public Mutation<DotSet> decode(Mutation<ContextToken> mutation, PartitionId partition) throws RefusedException {
         return switch (mutation) {
             case Mutation.Typed<ContextToken>(Update update) -> new Mutation.Typed<>(update);
-            case Mutation.Replace<ContextToken>(Optional<Bytes> payload, Optional<ContextToken> context) ->
+            case Mutation.Replace<ContextToken>(
+                    Optional<Bytes> payload,
+                    Optional<ContextToken> context,
+                    long expiresMillis,
+                    Mutation.Expected expected) ->
                 new Mutation.Replace<>(
                         payload,
-                        context.isPresent() ? Optional.of(context(context.get(), partition)) : Optional.empty());
+                        context.isPresent() ? Optional.of(context(context.get(), partition)) : Optional.empty(),
+                        expiresMillis,
+                        expected);
         };
     }
 
@@ -137,6 +148,28 @@ public final class TokenCodec {
         }
     }
 
+    /** @param filter a hash of what is watched */
+    public String feed(long filter, SortedMap<PartitionId, FeedPosition> positions) {
+        ByteWriter writer = begin(FEED, 32 * positions.size());
+        writer.writeLong(filter);
+        writer.writeBytes(FeedPosition.encode(positions));
+        return finish(writer);
+    }
+
+    /** The positions at which a watch with this filter continues. */
+    public SortedMap<PartitionId, FeedPosition> feed(String token, long filter) throws RefusedException {
+        ByteReader reader = open(token, FEED, "token");
+        try {
+            if (reader.readLong() != filter) {
+                throw new RefusedException(
+                        Reason.MISPLACED_TOKEN, "the token belongs to a watch of other keys, or of another mode.");
+            }
+            return FeedPosition.decode(reader.readBytes());
+        } catch (MalformedException e) {
+            throw malformed("token");
+        }
+    }
+
     private ByteWriter begin(int kind, int expectedBytes) {
         ByteWriter writer = new ByteWriter(expectedBytes + 1 + CLUSTER_BYTES + MAC_BYTES);
         writer.writeByte(kind);
@@ -153,7 +186,7 @@ public final class TokenCodec {
     }
 
     private ByteReader open(String text, int kind, String name) throws RefusedException {
-        byte[] token = bytesOf(text, name);
+        byte[] token = bytesOf(text, name, kind == FEED ? MAX_FEED_CHARACTERS : MAX_CHARACTERS);
         int end = token.length - MAC_BYTES;
         if (end < 1 + CLUSTER_BYTES || token[0] != kind) {
             throw malformed(name);
@@ -173,12 +206,12 @@ public final class TokenCodec {
     }
 
     /** Exactly one text stands for a sequence of bytes: padding and stray bits at the end are refused. */
-    private static byte[] bytesOf(String text, String name) throws RefusedException {
-        if (text.length() > MAX_CHARACTERS) {
+    private static byte[] bytesOf(String text, String name, int limit) throws RefusedException {
+        if (text.length() > limit) {
             throw new RefusedException(
                     Reason.MALFORMED_TOKEN,
-                    "the " + name + " has " + text.length() + " characters, which is over the limit of "
-                            + MAX_CHARACTERS + ". Pass it exactly as it was returned.");
+                    "the " + name + " has " + text.length() + " characters, which is over the limit of " + limit
+                            + ". Pass it exactly as it was returned.");
         }
         try {
             byte[] bytes = FROM_TEXT.decode(text.getBytes(StandardCharsets.ISO_8859_1));

@@ -186,6 +186,11 @@ public final class Topology {
         return !quorum.isReachedBy(~0L) || quorum.isReachedBy(candidates.reachable());
     }
 
+    /** Whether a majority of the replicas of a partition can be reached. */
+    public boolean hasMajority(PartitionId partition) {
+        return hasEnough(partition, Consistency.QUORUM, false);
+    }
+
     private boolean hasEnoughWithFallbacks(PartitionId partition, Consistency level) {
         ReplicaClient[] set = setOf(partition).replicas;
         Candidates candidates = candidates(partition, set, level);

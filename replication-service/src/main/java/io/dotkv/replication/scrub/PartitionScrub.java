@@ -37,6 +37,7 @@ final class PartitionScrub {
     private static final long CALL_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final ScrubRun run;
+    private final long liveAtMillis;
     private final PartitionId partition;
     private final Runnable onEnd;
     private final Map<ReplicaClient, DotSet> clocks = new LinkedHashMap<>();
@@ -46,6 +47,7 @@ final class PartitionScrub {
 
     PartitionScrub(ScrubRun run, PartitionId partition, Runnable onEnd) {
         this.run = run;
+        this.liveAtMillis = run.liveAtMillis();
         this.partition = partition;
         this.onEnd = onEnd;
     }
@@ -210,6 +212,7 @@ final class PartitionScrub {
                 after,
                 ends,
                 rowsPerRange,
+                liveAtMillis,
                 run.deadlineNanos(CALL_NANOS));
         GatheredAnswers.<Digests>ask(
                 asked,

@@ -3,6 +3,7 @@ package io.dotkv.replication.scrub;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -33,6 +34,7 @@ public final class RowCheck {
     private static final int TRIES = 10;
 
     private final ScrubRun run;
+    private final long liveAtMillis;
     private final PartitionId partition;
     private final Key key;
     private final List<ReplicaClient> replicas;
@@ -42,12 +44,12 @@ public final class RowCheck {
     private boolean isMended = true;
 
     /** A value that is written again. */
-    private record Value(Dot dot, Bytes payload) {}
+    private record Value(Dot dot, Bytes payload, long expiresMillis) {}
 
     /** Writes values again. */
     public interface Mender {
         /** Writes the value as a new event that replaces the dot that it had; tells whether that worked. */
-        void mend(Key key, Dot dot, Bytes payload, Consumer<Boolean> onEnd);
+        void mend(Key key, Dot dot, Bytes payload, long expiresMillis, Consumer<Boolean> onEnd);
 
         /** Something may be missing here: pull soon. */
         void hint();
@@ -55,6 +57,7 @@ public final class RowCheck {
 
     RowCheck(ScrubRun run, PartitionId partition, Key key, List<ReplicaClient> replicas, Runnable onEnd) {
         this.run = run;
+        this.liveAtMillis = run.liveAtMillis();
         this.partition = partition;
         this.key = key;
         this.replicas = replicas;
@@ -70,7 +73,8 @@ public final class RowCheck {
         GatheredAnswers.<Row>ask(
                 replicas,
                 run.scheduler(),
-                (replica, answered) -> replica.read(read, answered),
+                (replica, answered) ->
+                        replica.read(read, outcome -> answered.accept(outcome.map(row -> row.liveAt(liveAtMillis)))),
                 answers -> taker.accept(GatheredAnswers.done(answers)));
     }
 
@@ -91,12 +95,21 @@ public final class RowCheck {
         tell(comparison, second);
         comparison
                 .unexplained()
-                .forEach((dot, payloads) -> payloads.forEach(payload -> toMend.add(new Value(dot, payload))));
+                .forEach((dot, payloads) ->
+                        payloads.forEach(payload -> toMend.add(new Value(dot, payload, expiryOf(dot, second)))));
         if (run.mends()) {
             mendNext(comparison.unexplained().size());
         } else {
             onEnd.run();
         }
+    }
+
+    private static long expiryOf(Dot dot, Map<NodeId, Row> rows) {
+        return rows.values().stream()
+                .flatMap(row -> row.leaf(dot).stream())
+                .mapToLong(Leaf::expiresMillis)
+                .max()
+                .orElse(0);
     }
 
     private void tell(RowComparison comparison, Map<NodeId, Row> rows) {
@@ -136,6 +149,7 @@ public final class RowCheck {
                         key,
                         value.dot,
                         value.payload,
+                        value.expiresMillis,
                         done -> run.scheduler().execute(() -> {
                             isMended &= done;
                             mendNext(leaves);

@@ -3,6 +3,7 @@ package io.dotkv.replication.scrub;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.ports.ReplicationPorts;
 import io.dotkv.replication.route.Topology;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -28,5 +29,10 @@ record ScrubRun(
     /** The deadline of a call that begins now. */
     long deadlineNanos(long callNanos) {
         return surroundings.clock().monotonicNanos() + callNanos;
+    }
+
+    /** Values that expire before this time are not compared: some replicas may remove them meanwhile. */
+    long liveAtMillis() {
+        return surroundings.clock().wallMillis() + TimeUnit.DAYS.toMillis(1);
     }
 }

@@ -47,7 +47,10 @@ class BatchRunTest {
 
         calls.getFirst().toCompletableFuture().cancel(false);
 
-        assertThat(started).hasSize(129).filteredOn(CompletableFuture::isCancelled).hasSize(128);
+        assertThat(started)
+                .hasSize(129)
+                .filteredOn(CompletableFuture::isCancelled)
+                .hasSize(128);
         assertThat(answers).isEmpty();
         assertThat(room.take(2 << 20)).as("all room was given back").isTrue();
     }
@@ -80,7 +83,8 @@ class BatchRunTest {
     }
 
     private void start(int count, int valueBytes) throws FailureException {
-        PutRequest put = PutRequest.newBuilder().setValue("v".repeat(valueBytes)).build();
+        PutRequest put =
+                PutRequest.newBuilder().setValue("v".repeat(valueBytes)).build();
         BiConsumer<PutRequest, RpcAnswer<PutResponse>> operation = (request, slot) -> {
             CompletableFuture<PutResponse> stage = new CompletableFuture<>();
             started.add(stage);

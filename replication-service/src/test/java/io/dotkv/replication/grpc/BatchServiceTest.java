@@ -53,8 +53,9 @@ class BatchServiceTest {
             gets.addGetsBuilder().setKey("k" + index);
         }
         PutManyResponse put = stub.putMany(puts.build());
-        DeleteManyResponse deleted = stub.deleteMany(
-                DeleteManyRequest.newBuilder().addDeletes(DeleteRequest.newBuilder().setKey("k0")).build());
+        DeleteManyResponse deleted = stub.deleteMany(DeleteManyRequest.newBuilder()
+                .addDeletes(DeleteRequest.newBuilder().setKey("k0"))
+                .build());
         GetManyResponse got = stub.getMany(gets.build());
 
         assertThat(put.getResultsList()).filteredOn(PutResult::hasPut).hasSize(999);
@@ -64,23 +65,36 @@ class BatchServiceTest {
         for (int index = 2; index < 1000; index++) {
             assertThat(got.getResults(index).getGet().getValues(0).getValue()).isEqualTo("v" + index);
         }
-        assertThatThrownBy(() -> stub.putMany(puts.addPuts(puts.getPuts(0)).build())).hasMessageContaining("1001");
-        assertThatThrownBy(() -> stub.getMany(gets.addGets(gets.getGets(0)).build())).hasMessageContaining("1001");
-        assertThat(stub.getMany(GetManyRequest.getDefaultInstance()).getResultsList()).isEmpty();
+        assertThatThrownBy(() -> stub.putMany(puts.addPuts(puts.getPuts(0)).build()))
+                .hasMessageContaining("1001");
+        assertThatThrownBy(() -> stub.getMany(gets.addGets(gets.getGets(0)).build()))
+                .hasMessageContaining("1001");
+        assertThat(stub.getMany(GetManyRequest.getDefaultInstance()).getResultsList())
+                .isEmpty();
     }
 
     @Test
     void getsThatDoNotFitFailAlone() {
-        var _ = stub.put(PutRequest.newBuilder().setKey("huge").setValue("x".repeat(1 << 20)).build());
-        var _ = stub.put(PutRequest.newBuilder().setKey("large").setValue("x".repeat(300_000)).build());
+        var _ = stub.put(PutRequest.newBuilder()
+                .setKey("huge")
+                .setValue("x".repeat(1 << 20))
+                .build());
+        var _ = stub.put(PutRequest.newBuilder()
+                .setKey("large")
+                .setValue("x".repeat(300_000))
+                .build());
         GetManyResponse got = stub.getMany(GetManyRequest.newBuilder()
                 .setMaxAnswerBytes(1 << 20)
                 .addGets(GetRequest.newBuilder().setKey("huge"))
-                .addAllGets(Collections.nCopies(999, GetRequest.newBuilder().setKey("large").build()))
+                .addAllGets(Collections.nCopies(
+                        999, GetRequest.newBuilder().setKey("large").build()))
                 .build());
 
         assertThat(got.getSerializedSize()).isLessThanOrEqualTo(1 << 20);
-        assertThat(got.getResultsList()).hasSize(1000).filteredOn(GetResult::hasGet).hasSize(2);
+        assertThat(got.getResultsList())
+                .hasSize(1000)
+                .filteredOn(GetResult::hasGet)
+                .hasSize(2);
         assertThat(got.getResults(0).getFailure().getMessage()).contains("does not fit");
     }
 
@@ -120,7 +134,11 @@ class BatchServiceTest {
 
     @Test
     void setOperationsHaveLimitsAndNoPartialResult() {
-        add("big", IntStream.range(0, 100).mapToObj(number -> number + "x".repeat(4000)).toList());
+        add(
+                "big",
+                IntStream.range(0, 100)
+                        .mapToObj(number -> number + "x".repeat(4000))
+                        .toList());
 
         assertRefused(combine(SetOperation.SET_OPERATION_UNSPECIFIED, "s"), "operation is none of");
         assertRefused(combine(SetOperation.UNION, "s ".repeat(100) + "s"), "not 101");
@@ -134,8 +152,10 @@ class BatchServiceTest {
     }
 
     private void add(String key, List<String> elements) {
-        var _ = stub.update(
-                UpdateRequest.newBuilder().setKey(key).setSet(SetChange.newBuilder().addAllAdd(elements)).build());
+        var _ = stub.update(UpdateRequest.newBuilder()
+                .setKey(key)
+                .setSet(SetChange.newBuilder().addAllAdd(elements))
+                .build());
     }
 
     private static CombineSetsRequest.Builder combine(SetOperation operation, String keys) {

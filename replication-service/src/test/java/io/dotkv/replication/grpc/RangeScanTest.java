@@ -37,7 +37,8 @@ class RangeScanTest {
     private final SingleNode node = new SingleNode();
 
     private final ReplicationServiceBlockingStub stub = node.served().blocking();
-    private final List<String> keys = IntStream.range(10, 50).mapToObj(number -> "k" + number).toList();
+    private final List<String> keys =
+            IntStream.range(10, 50).mapToObj(number -> "k" + number).toList();
 
     @BeforeAll
     void fill() {
@@ -56,11 +57,16 @@ class RangeScanTest {
     void pagesHaveTheKeysOfTheRange(String prefix, String start, String end, int first, int behind) {
         List<String> expected = keys.subList(first, behind);
         for (int size : new int[] {1, 7, 100}) {
-            ScanRequest.Builder scan =
-                    ScanRequest.newBuilder().setPrefix(prefix).setStart(start).setEnd(end).setPageSize(size);
+            ScanRequest.Builder scan = ScanRequest.newBuilder()
+                    .setPrefix(prefix)
+                    .setStart(start)
+                    .setEnd(end)
+                    .setPageSize(size);
             assertThat(keysOf(scan)).isEqualTo(expected);
             assertThat(keysOf(scan.setReverse(true))).isEqualTo(expected.reversed());
-            assertThat(pages(scan.setCountOnly(true)).stream().mapToInt(ScanResponse::getCount).sum())
+            assertThat(pages(scan.setCountOnly(true)).stream()
+                            .mapToInt(ScanResponse::getCount)
+                            .sum())
                     .isEqualTo(expected.size());
             assertThat(keysOf(scan)).isEmpty();
         }
@@ -68,7 +74,11 @@ class RangeScanTest {
 
     @Test
     void keysOnlyReturnsNeitherValuesNorContexts() {
-        assertThat(stub.scan(ScanRequest.newBuilder().setEnd("k11").setKeysOnly(true).build()).getEntriesList())
+        assertThat(stub.scan(ScanRequest.newBuilder()
+                                .setEnd("k11")
+                                .setKeysOnly(true)
+                                .build())
+                        .getEntriesList())
                 .containsExactly(Entry.newBuilder().setKey("k10").build());
     }
 
@@ -88,21 +98,36 @@ class RangeScanTest {
 
     @Test
     void contradictionsAreRefused() {
-        assertInvalid(() -> stub.scan(ScanRequest.newBuilder().setStart("b").setEnd("a").build()), "is above end");
-        assertInvalid(() -> stub.scan(ScanRequest.newBuilder().setEnd("a".repeat(4097)).build()), "4097 bytes");
         assertInvalid(
-                () -> stub.scan(ScanRequest.newBuilder().setKeysOnly(true).setWithContent(true).build()), "only one");
+                () -> stub.scan(
+                        ScanRequest.newBuilder().setStart("b").setEnd("a").build()),
+                "is above end");
+        assertInvalid(
+                () -> stub.scan(
+                        ScanRequest.newBuilder().setEnd("a".repeat(4097)).build()),
+                "4097 bytes");
+        assertInvalid(
+                () -> stub.scan(ScanRequest.newBuilder()
+                        .setKeysOnly(true)
+                        .setWithContent(true)
+                        .build()),
+                "only one");
     }
 
     @Test
     void clientsCannotReachReservedKeys() {
         ByteString key = ByteString.copyFrom(Key.RESERVED.array());
 
-        assertInvalid(() -> stub.put(PutRequest.newBuilder().setRawKey(key).setValue("v").build()), "reserved");
+        assertInvalid(
+                () -> stub.put(
+                        PutRequest.newBuilder().setRawKey(key).setValue("v").build()),
+                "reserved");
         assertInvalid(() -> stub.get(GetRequest.newBuilder().setRawKey(key).build()), "reserved");
-        assertInvalid(() -> stub.delete(DeleteRequest.newBuilder().setRawKey(key).build()), "reserved");
+        assertInvalid(
+                () -> stub.delete(DeleteRequest.newBuilder().setRawKey(key).build()), "reserved");
         assertInvalid(() -> stub.scan(ScanRequest.newBuilder().setRawPrefix(key).build()), "reserved");
-        assertThat(keysOf(ScanRequest.newBuilder().setRawPrefix(key.substring(0, 5)))).isEmpty();
+        assertThat(keysOf(ScanRequest.newBuilder().setRawPrefix(key.substring(0, 5))))
+                .isEmpty();
         assertThat(keysOf(ScanRequest.newBuilder().setRawStart(key))).isEmpty();
     }
 
@@ -111,7 +136,10 @@ class RangeScanTest {
     }
 
     private List<String> keysOf(ScanRequest.Builder scan) {
-        return pages(scan).stream().flatMap(page -> page.getEntriesList().stream()).map(Entry::getKey).toList();
+        return pages(scan).stream()
+                .flatMap(page -> page.getEntriesList().stream())
+                .map(Entry::getKey)
+                .toList();
     }
 
     private List<ScanResponse> pages(ScanRequest.Builder scan) {

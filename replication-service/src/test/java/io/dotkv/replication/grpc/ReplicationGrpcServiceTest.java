@@ -190,14 +190,11 @@ class ReplicationGrpcServiceTest {
 
     @Test
     void theTimeOfAnErrorIsLongEnoughAtShortDeadlinesToo() {
-        assertThat(ReplicationGrpcService.aheadNanos(TimeUnit.MILLISECONDS.toNanos(10)))
-                .isEqualTo(TimeUnit.MICROSECONDS.toNanos(2_500));
-        assertThat(ReplicationGrpcService.aheadNanos(TimeUnit.MILLISECONDS.toNanos(150)))
+        assertThat(Rpcs.aheadNanos(TimeUnit.MILLISECONDS.toNanos(10))).isEqualTo(TimeUnit.MICROSECONDS.toNanos(2_500));
+        assertThat(Rpcs.aheadNanos(TimeUnit.MILLISECONDS.toNanos(150)))
                 .isEqualTo(TimeUnit.MICROSECONDS.toNanos(37_500));
-        assertThat(ReplicationGrpcService.aheadNanos(TimeUnit.SECONDS.toNanos(1)))
-                .isEqualTo(TimeUnit.MILLISECONDS.toNanos(50));
-        assertThat(ReplicationGrpcService.aheadNanos(TimeUnit.SECONDS.toNanos(10)))
-                .isEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
+        assertThat(Rpcs.aheadNanos(TimeUnit.SECONDS.toNanos(1))).isEqualTo(TimeUnit.MILLISECONDS.toNanos(50));
+        assertThat(Rpcs.aheadNanos(TimeUnit.SECONDS.toNanos(10))).isEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
     }
 
     private static PutRequest.Builder put(String key, String value) {

@@ -121,7 +121,10 @@ class StorageBootstrapTest {
         assertThat(asked).containsExactly(new Effect.RequestBoot(PROCESS));
         assertThat(bootstrap.isAssigned()).isTrue();
         assertThat(bootstrap.isReady()).isFalse();
-        Assignment assignment = assignment(bootstrap.booted(PROCESS, new AgreedBoot(5, FORMER_LIFE), 0));
+        assertThat(bootstrap.booted(PROCESS, new AgreedBoot(5, FORMER_LIFE), 0))
+                .as("before the view has the boot")
+                .isEmpty();
+        Assignment assignment = assignment(bootstrap.viewed(view(1, 5, Health.ALIVE, A, B, C), 0));
         assertThat(assignment.boot()).isEqualTo(5);
         assertThat(assignment.formerLife()).isEqualTo(FORMER_LIFE);
         assertThat(bootstrap.assigned(working(5), 0))

@@ -262,7 +262,10 @@ class ScanCoordinationTest {
 
     private static ScanCoordination scan(int pageSize, boolean[] usable, boolean[] slow) {
         return new ScanCoordination(
-                TARGETS, usable, slow, new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, pageSize, 1000, ScanRange.ALL.order()));
+                TARGETS,
+                usable,
+                slow,
+                new ScanCoordination.Wanted(Consistency.QUORUM, Bytes.EMPTY, pageSize, 1000, ScanRange.ALL.order()));
     }
 
     private static KeyedRow row(String key, long counter) {

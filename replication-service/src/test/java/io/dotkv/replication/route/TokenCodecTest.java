@@ -101,9 +101,11 @@ class TokenCodecTest {
     @Test
     void aPageTokenIsNoContextAndAContextIsNoPageToken() {
         assertRefusedFor(
-                Reason.MALFORMED_TOKEN, codec.page(Bytes.EMPTY, ScanRange.ALL, Key.of("k")).text());
+                Reason.MALFORMED_TOKEN,
+                codec.page(Bytes.EMPTY, ScanRange.ALL, Key.of("k")).text());
         PageToken context = new PageToken(codec.context(PARTITION, DotSet.EMPTY).text());
-        assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> codec.page(context, Bytes.EMPTY, ScanRange.ALL));
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> codec.page(context, Bytes.EMPTY, ScanRange.ALL));
     }
 
     @Test
@@ -118,7 +120,8 @@ class TokenCodecTest {
         Seeds.run(500, random -> {
             Bytes prefix = Samples.bytes(random, 5);
             Key last = Samples.key(random);
-            assertThat(codec.page(codec.page(prefix, ScanRange.ALL, last), prefix, ScanRange.ALL)).isEqualTo(last.bytes());
+            assertThat(codec.page(codec.page(prefix, ScanRange.ALL, last), prefix, ScanRange.ALL))
+                    .isEqualTo(last.bytes());
         });
     }
 

@@ -43,7 +43,7 @@ public final class TraceText {
     /** What is to be written to a key, such as {@code put k1 v7 with a context}. */
     public static String of(Key key, Mutation<ContextToken> body) {
         return switch (body) {
-            case Mutation.Replace<ContextToken>(var payload, var context) ->
+            case Mutation.Replace<ContextToken>(var payload, var context, var _, var _) ->
                 (payload.isPresent() ? "put " : "delete ")
                         + of(key)
                         + payload.map(value -> " " + of(value)).orElse("")
@@ -55,6 +55,7 @@ public final class TraceText {
     private static String of(Update update) {
         return update.steps().stream()
                 .map(step -> switch (step.change()) {
+                    case TypeChange.Renew renew -> "renew";
                     case TypeChange.Increase(long amount) -> "+" + amount;
                     case TypeChange.Add(Bytes element) -> "add " + of(element);
                     case TypeChange.Remove(Bytes element) -> "remove " + of(element);

@@ -17,6 +17,9 @@ import io.dotkv.storage.StorageDescription;
 import io.dotkv.storage.StorageUse;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +56,21 @@ public abstract class ForwardingStorage implements Storage {
     @Override
     public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
         return answer(real.apply(request));
+    }
+
+    @Override
+    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
+        return answer(real.paxos(request));
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<Key>>> dueGroups() {
+        return answer(real.dueGroups());
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return answer(real.changes(request));
     }
 
     @Override

@@ -14,6 +14,7 @@ public final class SimulatedClock implements Clock {
     private final long originNanos;
     private final int driftPpm;
     private long wallOffsetMillis;
+    private long highestMillis;
 
     /** @param driftPpm by how many millionths it runs too fast */
     public SimulatedClock(SimulatedTime time, long originNanos, int driftPpm) {
@@ -35,7 +36,13 @@ public final class SimulatedClock implements Clock {
 
     /** The wall time is set, forward or back. */
     public void jump(long millis) {
+        highestMillis = highestWallMillis();
         wallOffsetMillis += millis;
+    }
+
+    /** The latest wall time that it has ever had. */
+    public long highestWallMillis() {
+        return Math.max(highestMillis, wallMillis());
     }
 
     /** A scheduler whose delays are measured by this clock. */

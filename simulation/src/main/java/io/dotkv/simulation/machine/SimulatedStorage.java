@@ -19,6 +19,9 @@ import io.dotkv.storage.StorageDescription;
 import io.dotkv.storage.StorageUse;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -141,6 +144,34 @@ final class SimulatedStorage implements Storage {
     }
 
     @Override
+    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
+        long sentWithNanos = request.deadlineNanos() - client.clock().monotonicNanos();
+        return call(
+                request.step().getClass().getSimpleName() + " " + TraceText.of(request.key()) + " " + request.ballot(),
+                request.deadlineNanos(),
+                (there, deadlineNanos) -> {
+                    // As on a real stream, the time in transit counts.
+                    long leftNanos = request.deadlineNanos() - client.clock().monotonicNanos();
+                    return there.paxos(new PaxosCall(
+                            request.placement(),
+                            request.key(),
+                            request.ballot(),
+                            request.step(),
+                            deadlineNanos - sentWithNanos + leftNanos));
+                });
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<Key>>> dueGroups() {
+        return call("due groups", inCallTime(), (there, deadlineNanos) -> there.dueGroups());
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return call("changes", inCallTime(), (there, deadlineNanos) -> there.changes(request));
+    }
+
+    @Override
     public CompletionStage<Outcome<RowPage>> scan(Requests.Scan request) {
         return call(
                 "scan",
@@ -230,6 +261,7 @@ final class SimulatedStorage implements Storage {
                         request.after(),
                         request.ends(),
                         request.rowsPerRange(),
+                        request.liveAtMillis(),
                         deadlineNanos)));
     }
 

@@ -22,6 +22,7 @@ class LostDataTest {
                 c.node("n1").put("k" + number, "v");
             }
             c.node("n1").restart(SimulatedDisk::lose);
+            c.pass(SimulatedCluster.SECOND);
             c.node("n2").kill();
             for (int number = 0; number < 20; number++) {
                 assertThat(c.node("n1").get("k" + number)).containsExactly("v");

@@ -10,6 +10,7 @@ import io.dotkv.proto.storage.v1.GetDamagedRequest;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceStub;
+import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
 import io.dotkv.storage.Digests;
 import io.dotkv.storage.HintPage;
 import io.dotkv.storage.MutationListener;
@@ -25,8 +26,11 @@ import io.dotkv.storage.StorageDescription;
 import io.dotkv.storage.StorageUse;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.grpc.codec.DamageCodec;
+import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
@@ -36,6 +40,8 @@ import io.dotkv.storage.grpc.exchange.ExchangeLink;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.grpc.exchange.PendingCall;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import io.dotkv.wire.Rpc;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
@@ -111,6 +117,33 @@ public final class RemoteStorage implements Storage {
                     case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
                     case RESULT_NOT_SET -> nothing();
                 });
+    }
+
+    @Override
+    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
+        var call = PendingCall.paxos(request);
+        link.send(call);
+        return call.answer();
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<Key>>> dueGroups() {
+        return call(
+                true,
+                settings.timeouts().call().toNanos(),
+                StorageServiceStub::takeDueGroups,
+                TakeDueGroupsRequest.getDefaultInstance(),
+                response -> Outcome.done(PaxosCodec.decode(response)));
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return call(
+                true,
+                settings.timeouts().call().toNanos(),
+                StorageServiceStub::getChanges,
+                FeedCodec.encode(request),
+                FeedCodec::decode);
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.dotkv.proto.storage.v1.DigestRequest;
 import io.dotkv.proto.storage.v1.DigestResponse;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
+import io.dotkv.proto.storage.v1.GetChangesRequest;
+import io.dotkv.proto.storage.v1.GetChangesResponse;
 import io.dotkv.proto.storage.v1.GetClocksRequest;
 import io.dotkv.proto.storage.v1.GetClocksResponse;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
@@ -30,6 +32,8 @@ import io.dotkv.proto.storage.v1.MutateRequest;
 import io.dotkv.proto.storage.v1.MutateResponse;
 import io.dotkv.proto.storage.v1.NextHintsRequest;
 import io.dotkv.proto.storage.v1.NextHintsResponse;
+import io.dotkv.proto.storage.v1.PaxosRequest;
+import io.dotkv.proto.storage.v1.PaxosResponse;
 import io.dotkv.proto.storage.v1.PullRequest;
 import io.dotkv.proto.storage.v1.PullResponse;
 import io.dotkv.proto.storage.v1.ReadRequest;
@@ -37,12 +41,16 @@ import io.dotkv.proto.storage.v1.ReadResponse;
 import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
+import io.dotkv.proto.storage.v1.TakeDueGroupsResponse;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.Storage;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
+import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
@@ -150,6 +158,29 @@ public final class StorageGrpcService extends StorageServiceGrpc.StorageServiceI
                         .setPage(StorageAnswerCodec.encode(page))
                         .build(),
                 refusal -> ScanResponse.newBuilder().setRefusal(refusal).build());
+    }
+
+    @Override
+    public void paxos(PaxosRequest request, StreamObserver<PaxosResponse> observer) {
+        Answering.begin(
+                observer,
+                () -> storage.paxos(PaxosCodec.decode(request, unaryDeadline(request.getTimeoutMicros()))),
+                PaxosCodec::encode,
+                null);
+    }
+
+    @Override
+    public void takeDueGroups(TakeDueGroupsRequest request, StreamObserver<TakeDueGroupsResponse> observer) {
+        Answering.begin(observer, storage::dueGroups, PaxosCodec::encode, null);
+    }
+
+    @Override
+    public void getChanges(GetChangesRequest request, StreamObserver<GetChangesResponse> observer) {
+        Answering.begin(
+                observer,
+                () -> storage.changes(FeedCodec.decode(request)),
+                FeedCodec::encode,
+                refusal -> GetChangesResponse.newBuilder().setRefusal(refusal).build());
     }
 
     @Override

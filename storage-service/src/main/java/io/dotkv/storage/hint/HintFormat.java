@@ -1,6 +1,5 @@
 package io.dotkv.storage.hint;
 
-import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -23,7 +22,8 @@ import java.util.List;
  * <pre>
  * key    2 bytes partition 65,535, byte 254, 4 bytes node, 8 bytes id
  * value  byte version, bytes key, bytes request id, bytes row (the leaves and the context),
- *        varint events, per event: varint node, varint boot, varint counter; 4 bytes CRC-32C of all before
+ *        varint events, per event: varint node, varint boot, varint counter; if the write has a record in the history,
+ *        bytes key and bytes row of that; 4 bytes CRC-32C of all before
  * </pre>
  */
 final class HintFormat {
@@ -67,11 +67,11 @@ final class HintFormat {
         writer.writeBytes(Bytes.utf8(requestId));
         writer.writeBytes(Bytes.wrap(Encoding.encodeRow(new Row(delta.leaves(), delta.context()))));
         writer.writeVarint(delta.events().size());
-        for (Dot event : delta.events()) {
-            writer.writeVarint(event.actor().node());
-            writer.writeVarint(event.actor().boot());
-            writer.writeVarint(event.counter());
-        }
+        delta.events().forEach(event -> Encoding.writeDot(writer, event));
+        delta.history().ifPresent(record -> {
+            writer.writeBytes(record.key().bytes());
+            writer.writeBytes(Bytes.wrap(Encoding.encodeRow(new Row(record.leaves(), record.context()))));
+        });
         writer.writeChecksum();
         return writer.toByteArray();
     }
@@ -89,11 +89,16 @@ final class HintFormat {
             int count = reader.readSize(reader.remaining());
             List<Dot> events = new ArrayList<>(count);
             for (int index = 0; index < count; index++) {
-                Actor actor = new Actor(reader.readSize(Integer.MAX_VALUE), reader.readSize(Integer.MAX_VALUE));
-                events.add(new Dot(actor, reader.readVarint()));
+                events.add(Encoding.readDot(reader));
+            }
+            Delta delta = new Delta(written, row.leaves(), row.context(), events);
+            if (reader.remaining() > 0) {
+                Key recordKey = new Key(reader.readBytes());
+                Row record = Encoding.decodeRow(reader.readBytes().array());
+                delta = delta.withHistory(new Delta(recordKey, record.leaves(), record.context(), List.of()));
             }
             reader.expectEnd();
-            return new Hint(idOf(key), nodeOf(key), new Delta(written, row.leaves(), row.context(), events), requestId);
+            return new Hint(idOf(key), nodeOf(key), delta, requestId);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }

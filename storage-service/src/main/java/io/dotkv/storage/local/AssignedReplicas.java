@@ -40,6 +40,7 @@ final class AssignedReplicas {
     private boolean beganEmpty;
     private long life;
     private int lastBoot;
+    private long bootEpoch = -1;
     private String storageId = "";
     private boolean closed;
 
@@ -122,6 +123,7 @@ final class AssignedReplicas {
             if (replica == null) {
                 continue;
             }
+            replica.bootedIn(bootEpoch);
             replica.maintenance().peers().others(partition.peers());
             replica.maintenance().agreed(assignment.retirements(), state.actor());
             replica.catchUp().needs(opener.donors(partition));
@@ -187,6 +189,7 @@ final class AssignedReplicas {
         }
         identities.save(
                 identity.withBehind(false).knowing(assignment.formerLife()).withBoot(assignment.boot()));
+        bootEpoch = assignment.retirements().version();
         StorageState taken = take(assignment, new Actor(assignment.nodeNumber(), assignment.boot()), false);
         tell(taken);
         return Outcome.done(assumed(taken));
@@ -212,8 +215,9 @@ final class AssignedReplicas {
             inUse.forEach(replica -> change(before, replica, replica::abandon));
             return null;
         }
-        return show(new StorageState(
-                before.assignment(), null, opener.emptied(assignment, before.held(), outdated), shards));
+        List<Replica> held = opener.emptied(assignment, before.held(), outdated);
+        held.forEach(replica -> replica.bootedIn(bootEpoch));
+        return show(new StorageState(before.assignment(), null, held, shards));
     }
 
     /** Changes a replica when the turn comes at its shard. */

@@ -22,6 +22,7 @@ import io.dotkv.storage.assignment.AssignmentAck;
 import io.dotkv.storage.engine.DamagedDataException;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.ports.StoragePorts;
@@ -29,9 +30,12 @@ import io.dotkv.storage.ports.Workers;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.watch.FeedReads;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -67,6 +71,7 @@ public final class LocalStorage implements Storage {
     private final PeriodicWork periodic;
     private final CopyGate copies;
     private final HintStore hints;
+    private final PaxosCalls paxos;
     private final Quarantine quarantine = new Quarantine();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -106,6 +111,7 @@ public final class LocalStorage implements Storage {
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
+        this.paxos = new PaxosCalls(this::read, quarantine, opener.released());
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings);
@@ -217,6 +223,29 @@ public final class LocalStorage implements Storage {
     @Override
     public CompletionStage<Outcome<RowRepair>> mend(Requests.Mend request) {
         return answer(state -> closed.get() ? refused(state.stopping()) : writes.mend(state, request));
+    }
+
+    @Override
+    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
+        copies.request();
+        return answer(state -> closed.get() ? refused(state.stopping()) : paxos.call(state, call));
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<Key>>> dueGroups() {
+        return answer(state -> CompletableFuture.completedFuture(Outcome.done(PaxosCalls.dueGroups(state))));
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return answer(state -> readers.answer(() -> state.actor() == null
+                ? Outcome.refused(state.withoutBoot())
+                : FeedReads.read(
+                        state::replicaOf,
+                        engine,
+                        quarantine,
+                        request,
+                        environment.clock().wallMillis())));
     }
 
     @Override

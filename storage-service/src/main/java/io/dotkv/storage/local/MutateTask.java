@@ -72,7 +72,12 @@ final class MutateTask implements Task {
                 return refused(refusal);
             }
             WriteId name = WriteId.of(request.requestId(), request.key());
-            List<Dot> known = replica.known(name);
+            List<Dot> known = replica.repeatable(name, request.key());
+            if (known.isEmpty()
+                    && request.mutation() instanceof Mutation.Replace<DotSet> put
+                    && !replica.meets(request.key(), put, shard.clock().wallMillis())) {
+                return refused(state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold"));
+            }
             stamped = known.isEmpty() ? mutate(name) : replica.repeat(known, request.key());
             durableFirst = !known.isEmpty() || addsToCounter();
             return replica;
@@ -92,15 +97,10 @@ final class MutateTask implements Task {
     private StampedWrite mutate(@Nullable WriteId name) throws DamagedRowException, ImpossibleChangeException {
         return switch (request.mutation()) {
             case Mutation.Replace<DotSet> replace ->
-                replica.replace(
-                        actor,
-                        shard.nextTime(),
-                        request.key(),
-                        replace.payload().isPresent() ? replace.payload().get() : null,
-                        replace.context(),
-                        name);
+                replica.replace(actor, shard.nextTime(), request.key(), replace, name);
             case Mutation.Typed<DotSet> typed ->
-                replica.update(actor, shard.nextTime(), request.key(), typed.update(), name);
+                replica.update(
+                        actor, shard.nextTime(), shard.clock().wallMillis(), request.key(), typed.update(), name);
         };
     }
 

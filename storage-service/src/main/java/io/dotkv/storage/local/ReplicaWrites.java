@@ -7,12 +7,14 @@ import io.dotkv.storage.Refusal;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.RowRepair;
 import io.dotkv.storage.WriteId;
+import io.dotkv.storage.feed.HistoryRecord;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -40,7 +42,7 @@ final class ReplicaWrites {
                 : submit(found, Shard::submitWrite, delta.weightBytes(), taken -> apply(taken, request));
     }
 
-    private static Outcome<Long> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
+    static Outcome<Long> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
         Delta delta = request.delta();
         Refusal refusal = refusal(found, delta, request.placement(), request.deadlineNanos());
         if (refusal != null) {
@@ -116,7 +118,21 @@ final class ReplicaWrites {
         if (found.shard().isExpired(deadlineNanos)) {
             return found.state().expired();
         }
-        return found.isFromNowhere(delta.context()) ? found.state().ownEventsFromNowhere() : null;
+        Optional<Delta> history = delta.history();
+        if (history.isPresent()
+                && !history.get()
+                        .key()
+                        .bytes()
+                        .startsWith(HistoryRecord.prefix(found.replica().partition()))) {
+            return found.state()
+                    .refuse(Refusal.Reason.NOT_UNDERSTOOD, "the record of the write is of another partition");
+        }
+        return found.isFromNowhere(
+                        history.isPresent()
+                                ? delta.context().union(history.get().context())
+                                : delta.context())
+                ? found.state().ownEventsFromNowhere()
+                : null;
     }
 
     /** What is staged when the turn of a request has come. */

@@ -21,6 +21,7 @@ final class ShardCall<T> implements Task {
     private final CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
     private @Nullable Outcome<T> result;
     private boolean needsSync = true;
+    private boolean isEarly;
 
     /** What is done. */
     interface Body<T> {
@@ -55,6 +56,19 @@ final class ShardCall<T> implements Task {
     ShardCall<T> withoutSync(boolean isRepeatable) {
         needsSync = !isRepeatable;
         return this;
+    }
+
+    /** The same with an answer before the change is durable. */
+    ShardCall<T> answeringEarly(boolean early) {
+        isEarly = early;
+        return this;
+    }
+
+    @Override
+    public void staged() {
+        if (isEarly) {
+            durable();
+        }
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.RangeDigests;
+import io.dotkv.storage.strict.PartitionBallot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -204,6 +205,10 @@ final class SnapshotReads {
                 unavailable.add(new PullMessage.Unavailable(theirs.partition(), state.notHeld(theirs.partition())));
             } else {
                 replica.maintenance().peers().reported(request.node(), theirs, clock.monotonicNanos());
+                replica.maintenance().peers().reportedTime(request.node(), request.wallMillis());
+                // The asker may have confirmed a proposal and lost it. That one is in this answer, or is never
+                // confirmed here.
+                replica.proposer().promise().raise(PartitionBallot.floor(theirs.fence()));
                 if (state.isSource(replica)) {
                     clocks.put(replica, theirs);
                 } else {

@@ -88,6 +88,10 @@ public final class StorageState {
         return voting && !found.replica.reading().voting() ? new NotTaken(notVoting(partition)) : found;
     }
 
+    PartitionId partitionOf(Key key) {
+        return partitioning.partitionOf(key);
+    }
+
     /** The replica of a partition. */
     Lookup find(PartitionId partition) {
         Replica replica = replicaOf(partition);

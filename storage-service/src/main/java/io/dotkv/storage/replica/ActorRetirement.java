@@ -9,10 +9,12 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
+import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread, the shard's.
  */
 final class ActorRetirement {
+    private static final int REMEMBERED = 16;
+
     private final PartitionId partition;
     private final RowWriter rows;
     private final RetiredActors retired;
     private final EventLog log;
+    private final List<Closed> recent = new CopyOnWriteArrayList<>();
+
+    /** The actors before one were retired when the replica had these events of their node, and this floor. */
+    private record Closed(Actor first, int floor, DotSet ends) {}
 
     ActorRetirement(PartitionId partition, RowWriter rows, RetiredActors retired, EventLog log) {
         this.partition = partition;
@@ -72,6 +80,11 @@ final class ActorRetirement {
             List<Key> showing = rows.residuals(context -> !retirement.admits(partition, context));
             if (showing.isEmpty() || (own != null && !isRetired(own))) {
                 showing.forEach(key -> rewrite(key, own));
+                recent.add(new Closed(
+                        retirement.first(), log.clock().floorOf(retirement.node()), retirement.endOf(partition)));
+                if (recent.size() > REMEMBERED) {
+                    recent.removeFirst();
+                }
                 log.raiseFloor(retirement.first());
             }
         }
@@ -87,5 +100,18 @@ final class ActorRetirement {
         } catch (DamagedRowException e) {
             // Its reader is told.
         }
+    }
+
+    /** See {@link ReplicaMaintenance#withFloors}. Any thread. */
+    DotSet withFloors(FeedPosition position) {
+        DotSet seen = position.seen();
+        for (Closed closed : recent) {
+            if (seen.floorOf(closed.first.node()) == closed.floor
+                    && seen.before(closed.first).equals(closed.ends)
+                    && position.shown().before(closed.first).isEmpty()) {
+                seen = seen.union(DotSet.allBelow(closed.first));
+            }
+        }
+        return seen;
     }
 }

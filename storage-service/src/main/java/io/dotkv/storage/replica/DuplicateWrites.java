@@ -9,6 +9,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.WriteId;
 import io.dotkv.storage.replica.retry.DuplicateWriteRules;
 import io.dotkv.storage.replica.retry.WriteIdTable;
@@ -26,19 +27,21 @@ final class DuplicateWrites {
     private final RowWriter rows;
     private final WriteIdTable writes;
     private final PeerProgress peers;
+    private final HistoryWriter history;
 
-    DuplicateWrites(RowWriter rows, PeerProgress peers) {
+    DuplicateWrites(RowWriter rows, PeerProgress peers, HistoryWriter history) {
+        this.history = history;
         this.rows = rows;
         this.writes = rows.writes();
         this.peers = peers;
     }
 
     /** Stages what is to be done. */
-    void settle(Actor own) {
+    void settle(Actor own, long wallMillis) {
         writes.unsettled().forEach((key, names) -> {
             try {
                 for (WriteId name : names) {
-                    settle(own, name, key);
+                    settle(own, wallMillis, name, key);
                 }
             } catch (DamagedRowException e) {
                 // Its reader is told.
@@ -46,7 +49,7 @@ final class DuplicateWrites {
         });
     }
 
-    private void settle(Actor own, WriteId name, Key key) throws DamagedRowException {
+    private void settle(Actor own, long wallMillis, WriteId name, Key key) throws DamagedRowException {
         WriteRecord record = writes.find(name);
         Optional<DuplicateWriteRules> rules = DuplicateWriteRules.of(record);
         if (rules.isEmpty()) {
@@ -56,20 +59,22 @@ final class DuplicateWrites {
         Row row = rows.row(key);
         List<Dot> going = rules.get().superseded(row);
         if (!going.isEmpty()) {
-            rows.rewrite(
+            history.rewrite(
                     own,
                     key,
                     row,
                     row.leaves().stream()
                             .filter(leaf -> !going.contains(leaf.dot()))
-                            .toList());
+                            .toList(),
+                    wallMillis,
+                    false);
         }
         List<Addition> additions = writes.additions(record);
         Optional<WriteRecord.Try> toGiveBack = rules.get().toGiveBack(own.node());
         boolean givesBack = !additions.isEmpty() && toGiveBack.isPresent();
         if (givesBack && peers.isWithMajority(rules.get().first())) {
             for (Addition addition : additions) {
-                giveBack(own, key, addition, toGiveBack.get());
+                giveBack(own, wallMillis, key, addition, toGiveBack.get());
             }
             writes.change(name, record.withAdditions(List.of(), record.epoch()));
             givesBack = false;
@@ -79,7 +84,8 @@ final class DuplicateWrites {
         }
     }
 
-    private void giveBack(Actor own, Key key, Addition addition, WriteRecord.Try mine) throws DamagedRowException {
+    private void giveBack(Actor own, long wallMillis, Key key, Addition addition, WriteRecord.Try mine)
+            throws DamagedRowException {
         Row row = rows.row(key);
         WriteRecord resets = writes.find(WriteId.ofReset(key, addition.path()));
         if (!DuplicateWriteRules.isStillCounted(mine, addition, row, resets)) {
@@ -87,11 +93,17 @@ final class DuplicateWrites {
         }
         HybridTime newest =
                 row.leaves().stream().map(Leaf::time).max(HybridTime::compareTo).orElseThrow();
+        // The share that is corrected keeps its expiry.
+        long expiresMillis = row.leaves().stream()
+                .filter(leaf -> leaf.path().equals(addition.path())
+                        && leaf.dot().actor().node() == own.node())
+                .mapToLong(Leaf::expiresMillis)
+                .reduce(0, (earlier, later) -> later);
         try {
-            Delta delta = addition.inverse()
-                    .draft(key, row.fill(rows.clock()), rows.next(own), newest)
+            Delta delta = new Update(addition.inverse().steps(), expiresMillis)
+                    .draft(key, row.fill(rows.clock()), history.next(own, key), newest, 0)
                     .delta();
-            rows.join(delta, row);
+            rows.join(history.record(delta, row, wallMillis, false), row);
         } catch (ImpossibleChangeException e) {
             // The share is at the end of its range.
         }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,6 +50,7 @@ public final class PeerProgress {
     private static final class Peer {
         private PartitionClock reported;
         private long reportedNanos;
+        private long wallMillis;
         private long hasAllOfNanos;
         private boolean behind;
         /** The first own clock that the peer is not known to contain. */
@@ -108,6 +110,32 @@ public final class PeerProgress {
         peer.reported = theirs;
         peer.reportedNanos = nowNanos;
         compare(peer, theirs.clock(), nowNanos);
+    }
+
+    /** A peer that has reported its clock has this wall time. */
+    public synchronized void reportedTime(int node, long wallMillis) {
+        Peer peer = peers.get(node);
+        if (peer != null) {
+            peer.wallMillis = wallMillis;
+        }
+    }
+
+    /** A wall time that has passed here and for a majority of the replicas; 0 if too few have told theirs. */
+    synchronized long passedMillis(long ownMillis) {
+        int needed = (others.size() + 1) / 2;
+        long[] times = peers.values().stream()
+                .mapToLong(peer -> peer.wallMillis)
+                .sorted()
+                .toArray();
+        if (needed == 0) {
+            return ownMillis;
+        }
+        return times.length < needed ? 0 : Math.min(ownMillis, times[times.length - needed]);
+    }
+
+    /** The own clock of about twenty seconds ago. */
+    synchronized Optional<DotSet> oldestSample() {
+        return Optional.ofNullable(newestFirst.peekLast()).map(Sample::clock);
     }
 
     private void compare(Peer peer, DotSet theirs, long nowNanos) {

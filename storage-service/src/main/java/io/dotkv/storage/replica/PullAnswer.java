@@ -307,7 +307,7 @@ public final class PullAnswer {
     }
 
     /** The first so many dots of a set, or all. */
-    private static DotSet firstOf(DotSet set, long limit) {
+    public static DotSet firstOf(DotSet set, long limit) {
         DotSet first = DotSet.EMPTY;
         long left = limit;
         for (Actor actor : set.actors()) {

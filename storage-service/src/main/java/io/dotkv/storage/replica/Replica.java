@@ -16,6 +16,7 @@ import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.Mutation;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.WriteId;
@@ -29,6 +30,7 @@ import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RetiredActors;
+import io.dotkv.storage.strict.PartitionBallot;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +63,17 @@ public final class Replica {
     private final ReplicaMaintenance maintenance;
     private final ReplicaSettings settings;
     private final Life life;
+    private final HistoryWriter history;
+    private final ExpirySweep expiry;
+    private final GroupProposer proposer;
     private final ReadView readers;
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
     private boolean mustSync;
+
+    /** The version of the agreed state in which this process got its boot; negative until then. */
+    private volatile long bootEpoch;
 
     /**
      * What a replica is in this life of its process.
@@ -90,7 +98,10 @@ public final class Replica {
         ActorRetirement retirement = new ActorRetirement(partition, rows, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine);
-        this.maintenance = new ReplicaMaintenance(rows, retirement, log, catchUp);
+        this.history = new HistoryWriter(partition, rows, settings.history());
+        this.expiry = new ExpirySweep(rows, history, engine, store.keys());
+        this.proposer = new GroupProposer(rows);
+        this.maintenance = new ReplicaMaintenance(rows, retirement, log, catchUp, expiry);
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -175,7 +186,26 @@ public final class Replica {
 
     /** The durable clock and what goes with it. Any thread. */
     public PartitionClock partitionClock() {
-        return readers.now().partitionClock(partition, life.name());
+        long epoch = bootEpoch;
+        // Before the boot it cannot fence its donors. Answers to another name do not count for the vote.
+        ReplicaView now = readers.now();
+        return now.partitionClock(partition, epoch < 0 ? life.name() + "?" : life.name(), Math.max(0, epoch));
+    }
+
+    /** The process got its boot in this version of the agreed state; negative if it has none yet. Any thread. */
+    public void bootedIn(long epoch) {
+        proposer.promise().raise(PartitionBallot.floor(epoch));
+        bootEpoch = epoch;
+    }
+
+    /** Its part in the protocol for strict keys. */
+    public GroupProposer proposer() {
+        return proposer;
+    }
+
+    /** What removes expired values. */
+    public ExpirySweep expiry() {
+        return expiry;
     }
 
     /** What happened with siblings here. Any thread. */
@@ -229,23 +259,18 @@ public final class Replica {
 
     /**
      * Assigns the actor's next dot to a put, or a delete without payload, and stages it.
-     *
-     * @param context what it replaces; empty for everything seen here
      */
     public StampedWrite replace(
-            Actor own,
-            HybridTime time,
-            Key key,
-            @Nullable Bytes payload,
-            Optional<DotSet> context,
-            @Nullable WriteId name)
+            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
             throws DamagedRowException {
         Row before = rows.row(key);
-        Dot dot = rows.next(own);
+        Dot dot = history.next(own, key);
+        Bytes payload = write.payload().orElse(null);
+        Optional<DotSet> context = write.context();
         Delta delta = context.isPresent()
                 ? MultiValueRegister.replaceCovered(key, dot, time, payload, new VersionVector(context.get()))
                 : MultiValueRegister.replaceSeen(key, dot, time, payload, before.fill(rows.clock()));
-        StampedWrite made = join(delta, before, name);
+        StampedWrite made = join(delta.expiringAt(write.expiresMillis()), before, time, name);
         if (name != null) {
             rows.writes().replaced(name, own, delta.context());
         }
@@ -257,12 +282,13 @@ public final class Replica {
      *
      * @throws ImpossibleChangeException when the content of the key does not allow it; nothing is staged then
      */
-    public StampedWrite update(Actor own, HybridTime time, Key key, Update update, @Nullable WriteId name)
+    public StampedWrite update(
+            Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
-        Draft draft = update.draft(key, before.fill(rows.clock()), rows.next(own), time);
+        Draft draft = update.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
         settings.keyLimits().check(before.leaves(), draft.leaves());
-        StampedWrite made = join(draft.delta(), before, name);
+        StampedWrite made = join(draft.delta(), before, time, name);
         if (name != null) {
             // What is gone here may have been replaced by a try that this one has replaced.
             rows.writes().replaced(name, own, rows.clock());
@@ -271,13 +297,21 @@ public final class Replica {
         return made;
     }
 
-    private StampedWrite join(Delta delta, Row before, @Nullable WriteId name) {
+    private StampedWrite join(Delta write, Row before, HybridTime time, @Nullable WriteId name) {
+        Delta delta = history.record(write, before, time.millis(), false);
         if (name != null) {
             rows.writeIds().begin(delta.events(), name);
         }
         Row after = rows.join(delta, before);
         rows.writeIds().end();
-        return StampedWrite.of(delta, before, after);
+        return StampedWrite.of(delta, before.liveAt(time.millis()), after);
+    }
+
+    /** Whether the values of a key are what a put expects. */
+    public boolean meets(Key key, Mutation.Replace<DotSet> put, long wallMillis) throws DamagedRowException {
+        return !put.dependsOnState()
+                || put.expected()
+                        .isMetBy(rows.row(key).liveAt(wallMillis), put.context().orElse(DotSet.EMPTY));
     }
 
     /** Why the key would hold too much after a put with this context; null when it would not. */
@@ -290,11 +324,17 @@ public final class Replica {
         return name == null ? List.of() : rows.writes().known(name, rows.clock());
     }
 
+    /** The same, unless the record of that try is not here: a retry is then a try of its own. */
+    public List<Dot> repeatable(@Nullable WriteId name, Key key) {
+        List<Dot> known = known(name);
+        return known.isEmpty() || history.awaits(key, known.getFirst()) ? List.of() : known;
+    }
+
     /** The events of an earlier try for the same key, as the whole row that their effect is part of. */
     public StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
         Row filled = rows.row(key).fill(rows.clock());
         DotSet context = filled.context().union(DotSet.of(dots));
-        return new StampedWrite(new Delta(key, filled.leaves(), context, dots), 0, true);
+        return new StampedWrite(history.repeat(new Delta(key, filled.leaves(), context, dots)), 0, true);
     }
 
     /** What other replicas send. */
@@ -336,14 +376,15 @@ public final class Replica {
         if (staging.isEmpty()
                 && rows.writes().isEmpty()
                 && !log.isCheckpointDue()
+                && !expiry.index().isChanged()
                 && !rows.answers().isChanged()
                 && !catchUp.isVoteChanging()
                 && !life.placement().isChanging()
                 && !retired.isChanged()) {
             return false;
         }
-        mustSync = retired.isChanged() || log.raisesFloor();
-        staging.addTo(batch, store.keys());
+        mustSync = retired.isChanged() || log.raisesFloor() || staging.hasGroups();
+        staging.addTo(batch, store.keys(), expiry.index());
         rows.writes().addTo(batch);
         rows.answers().addTo(batch);
         rows.writeIds().addTo(batch, store.keys());
@@ -357,8 +398,8 @@ public final class Replica {
     }
 
     /**
-     * Whether the last flush holds a promise, a floor, a placement number or a vote, which others will rely on: it is
-     * to be synced whatever the settings are.
+     * Whether the last flush holds a promise, a floor, a placement number, a strict key or a vote, which others will
+     * rely on: it is to be synced whatever the settings are.
      */
     public boolean mustSync() {
         return mustSync;

@@ -3,8 +3,10 @@ package io.dotkv.storage.replica;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.EventLog;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,25 +20,33 @@ public final class ReplicaMaintenance {
 
     private static final int QUIET_TURNS = 20;
 
+    /** The log is kept for so long after a consumer has read it, up to its limit. */
+    private static final long WATCHED_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private final RowWriter rows;
     private final ActorRetirement retirement;
     private final EventLog log;
     private final CatchUp catchUp;
+    private final ExpirySweep expiry;
     private final PeerProgress peers = new PeerProgress();
     private final DuplicateWrites duplicates;
     private DotSet lastClock = DotSet.EMPTY;
     private int quietTurns;
+    private volatile boolean watched;
+    private long watchedNanos;
+    private boolean isLogHeld;
     private volatile Agreed agreed = new Agreed(Retirements.NONE, null);
 
     /** What the cluster has agreed on about retired actors, and who writes here, once that is known. */
     private record Agreed(Retirements retirements, @Nullable Actor own) {}
 
-    ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp) {
+    ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp, ExpirySweep expiry) {
+        this.expiry = expiry;
         this.rows = rows;
         this.retirement = retirement;
         this.log = log;
         this.catchUp = catchUp;
-        this.duplicates = new DuplicateWrites(rows, peers);
+        this.duplicates = new DuplicateWrites(rows, peers, expiry.history());
     }
 
     /**
@@ -71,7 +81,7 @@ public final class ReplicaMaintenance {
      * about once a second.
      */
     public void prune() {
-        if (!rows.staging().isEmpty()) {
+        if (!rows.staging().isEmpty() || isLogHeld) {
             return;
         }
         DotSet clock = log.clock();
@@ -79,7 +89,9 @@ public final class ReplicaMaintenance {
         lastClock = clock;
         boolean isQuiet = quietTurns >= QUIET_TURNS;
         if (log.size() > 0 && (isQuiet || log.size() >= MANY_RECORDS)) {
-            DotSet confirmed = peers.confirmed(clock);
+            // A consumer that comes from another replica needs the events of the last seconds.
+            DotSet confirmed =
+                    peers.confirmed(clock.intersect(peers.oldestSample().orElse(clock)));
             if (isQuiet || log.recorded(confirmed).size() >= MANY_RECORDS) {
                 log.prune(confirmed);
             }
@@ -114,15 +126,46 @@ public final class ReplicaMaintenance {
     }
 
     /** Stages what is to be done about writes that got the events of several tries. */
-    public void settleDuplicates() {
+    public void settleDuplicates(long wallMillis) {
         Actor own = agreed.own();
         if (own != null && rows.staging().isEmpty() && catchUp.isVoting()) {
-            duplicates.settle(own);
+            duplicates.settle(own, wallMillis);
         }
     }
 
     /** Makes the next flush write the whole clock, so that the next start has no log to read. */
     public void checkpoint() {
         log.checkpoint();
+    }
+
+    /** Stages the removal of expired values, for up to so many rows. Returns how many it looked at. */
+    public int expire(long wallMillis, int limit) {
+        Actor own = agreed.own();
+        return own != null && catchUp.isVoting() && !isRetired(own)
+                ? expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit)
+                : 0;
+    }
+
+    /** A consumer reads the log. Any thread. */
+    public void watched() {
+        watched = true;
+    }
+
+    /** Holds the log for consumers, or ends that. Called now and then. */
+    public void holdLog(long nowNanos) {
+        if (watched) {
+            watched = false;
+            watchedNanos = nowNanos;
+            isLogHeld = true;
+        }
+        isLogHeld &= nowNanos - watchedNanos < WATCHED_NANOS;
+    }
+
+    /**
+     * The events of a consumer, with the floors of recently retired actors of which it has exactly what stays. Any
+     * thread.
+     */
+    public DotSet withFloors(FeedPosition position) {
+        return retirement.withFloors(position);
     }
 }

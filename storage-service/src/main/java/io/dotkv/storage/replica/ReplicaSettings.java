@@ -1,5 +1,7 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.feed.Retention;
+
 /**
  * The size limits of a replica.
  *
@@ -8,13 +10,19 @@ package io.dotkv.storage.replica;
  *     for longer is brought up to date by a comparison of all its rows. Default 16,384
  * @param pullBytes about how many bytes of rows a message of a pull has. Writes wait while one is applied. Default 64
  *     KiB
+ * @param history which keys have a history, and for how long
  */
-public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
+public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes, Retention history) {
     static final int PULL_BYTES = 64 << 10;
 
     /** With the usual size of messages. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention) {
         this(keyLimits, logRetention, PULL_BYTES);
+    }
+
+    /** Without history. */
+    public ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
+        this(keyLimits, logRetention, pullBytes, Retention.NONE);
     }
 
     public ReplicaSettings {
@@ -24,6 +32,10 @@ public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBy
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {
-        return new ReplicaSettings(limits, logRetention, pullBytes);
+        return new ReplicaSettings(limits, logRetention, pullBytes, history);
+    }
+
+    public ReplicaSettings with(Retention other) {
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other);
     }
 }

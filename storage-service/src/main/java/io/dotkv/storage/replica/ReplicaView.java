@@ -56,7 +56,7 @@ public record ReplicaView(
     }
 
     /** What others are told of the replica with this name. */
-    PartitionClock partitionClock(PartitionId partition, String name) {
+    PartitionClock partitionClock(PartitionId partition, String name, long fence) {
         // A copy leaves up to one gap for each row. The resume point says more in a few bytes.
         DotSet told = voting || resume.isEmpty()
                 ? clock
@@ -69,7 +69,8 @@ public record ReplicaView(
                 retired.stream().map(PartitionClock.Promise::of).toList(),
                 unnamed,
                 placement,
-                resume);
+                resume,
+                voting ? 0 : fence);
     }
 
     /** The same of a replica that takes no part in reads. */

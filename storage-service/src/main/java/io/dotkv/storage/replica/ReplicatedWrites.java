@@ -62,7 +62,12 @@ public final class ReplicatedWrites {
         if (retirement.showsRetired(delta)) {
             return -1;
         }
-        rows.writeIds().begin(delta, name);
+        if (delta.history().isPresent() && rows.apply(delta.history().get()) < 0) {
+            return -1;
+        }
+        if (name != null || !delta.key().isReserved()) {
+            rows.writeIds().begin(delta, name);
+        }
         try {
             return rows.apply(delta);
         } finally {

@@ -9,6 +9,8 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.storage.WriteId;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.strict.KeySpace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -107,7 +109,9 @@ final class Staging {
         changes.put(key, change);
         newBytes += Leaf.sizeBytes(change.after.leaves())
                 + (change.before == null ? 0 : Leaf.sizeBytes(change.before.leaves()));
-        siblings.changed(valuesBefore, valuesOf(change.after));
+        if (!key.isReserved()) {
+            siblings.changed(valuesBefore, valuesOf(change.after));
+        }
         boolean has = !change.after.context().isEmpty();
         if (has && !had) {
             memory.residualCame(key);
@@ -159,8 +163,28 @@ final class Staging {
         return rows;
     }
 
-    void addTo(Engine.Batch batch, EngineKeys keys) {
-        changes.forEach((key, change) -> addRow(batch, keys, key, change));
+    /** An answer holds a row until the batch is written. */
+    void holds(Row row) {
+        newBytes += row.weightBytes();
+    }
+
+    /** Whether a row of strict keys changes. */
+    boolean hasGroups() {
+        for (Key key : changes.keySet()) {
+            if (KeySpace.isGroup(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void addTo(Engine.Batch batch, EngineKeys keys, ExpiryIndex expiries) {
+        changes.forEach((key, change) -> {
+            addRow(batch, keys, key, change);
+            long before = change.before == null ? 0 : ExpiryIndex.dueMillis(key, change.before);
+            expiries.move(key, before, ExpiryIndex.dueMillis(key, change.after));
+        });
+        expiries.addTo(batch);
         events.forEach(event -> addRecord(batch, keys, event));
         for (Event event : named) {
             batch.delete(keys.log(event.dot));

@@ -132,6 +132,10 @@ public final class Shard {
         delta.leaves().forEach(leaf -> hybridClock.observe(leaf.time(), clock.wallMillis()));
     }
 
+    public Clock clock() {
+        return clock;
+    }
+
     public boolean isExpired(long deadlineNanos) {
         return clock.monotonicNanos() - deadlineNanos > 0;
     }

@@ -8,12 +8,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The background work of a shard for its replicas, in small portions so that no write waits long: it strips residual
- * contexts, retires earlier actors, and removes metadata that is no longer needed.
+ * contexts, retires earlier actors, and removes expired values and metadata that is no longer needed.
  *
  * <p>The shard's thread; {@link #own} from any.
  */
 final class ShardMaintenance {
     private static final int STRIP_ROWS = 100;
+    private static final int EXPIRY_ROWS = 1000;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MORE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -61,10 +62,16 @@ final class ShardMaintenance {
         from++;
         for (Replica replica : owned) {
             replica.maintenance().retire();
-            replica.maintenance().settleDuplicates();
+            replica.maintenance().settleDuplicates(clock.wallMillis());
+            replica.maintenance().holdLog(clock.monotonicNanos());
             replica.maintenance().prune();
             replica.maintenance().forgetOldWrites(clock.monotonicNanos());
         }
-        return new Portion(owned, left <= 0);
+        int unexpired = EXPIRY_ROWS;
+        for (int turn = 0; turn < owned.size() && unexpired > 0; turn++) {
+            Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
+            unexpired -= replica.isAbandoned() ? 0 : replica.maintenance().expire(clock.wallMillis(), unexpired);
+        }
+        return new Portion(owned, left <= 0 || unexpired <= 0);
     }
 }

@@ -17,6 +17,9 @@ import io.dotkv.storage.StorageDescription;
 import io.dotkv.storage.StorageUse;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -79,6 +82,21 @@ class ScriptedStorage implements Storage {
     public CompletionStage<Outcome<AssignmentAck>> assume(Assignment mandate) {
         others.add(mandate);
         return CompletableFuture.completedFuture(assumed);
+    }
+
+    @Override
+    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<Key>>> dueGroups() {
+        return CompletableFuture.completedFuture(Outcome.done(List.of()));
+    }
+
+    @Override
+    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return CompletableFuture.completedFuture(Outcome.done(List.of()));
     }
 
     @Override

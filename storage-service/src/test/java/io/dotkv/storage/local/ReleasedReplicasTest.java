@@ -10,6 +10,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.storage.Mutation;
 import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.HeldPartition;
 import io.dotkv.storage.assignment.ReleasedPartition;
@@ -41,7 +42,12 @@ class ReleasedReplicasTest {
     private final Replica replica = opened();
 
     ReleasedReplicasTest() throws Exception {
-        replica.replace(OWN, HybridTime.ofMillis(1), KEY, Bytes.utf8("v"), Optional.empty(), null);
+        replica.replace(
+                OWN,
+                HybridTime.ofMillis(1),
+                KEY,
+                new Mutation.Replace<>(Optional.of(Bytes.utf8("v")), Optional.empty()),
+                null);
         Engine.Batch batch = new Engine.Batch();
         replica.flush(batch);
         engine.write(batch, true);

@@ -123,7 +123,8 @@ final class ModelPulls {
                 theirs.promises(),
                 theirs.unnamed(),
                 theirs.placement(),
-                theirs.resume());
+                theirs.resume(),
+                theirs.fence());
         List<PullMessage> messages = new ArrayList<>(asked.answer(taken));
         PullMessage.End end = (PullMessage.End) messages.getLast();
         switch (fault) {

@@ -13,6 +13,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.Mutation;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.StampedWrite;
@@ -151,8 +152,12 @@ public final class Peer {
     }
 
     StampedWrite mutate(Key key, @Nullable Bytes payload, Optional<DotSet> context, @Nullable WriteId name) {
-        StampedWrite stamped =
-                damageFree(() -> replica.replace(actor(), HybridTime.ofMillis(++millis), key, payload, context, name));
+        StampedWrite stamped = damageFree(() -> replica.replace(
+                actor(),
+                HybridTime.ofMillis(++millis),
+                key,
+                new Mutation.Replace<>(Optional.ofNullable(payload), context),
+                name));
         commit();
         return stamped;
     }
@@ -164,7 +169,8 @@ public final class Peer {
     StampedWrite update(Key key, Step step, @Nullable WriteId name) {
         StampedWrite stamped = damageFree(() -> {
             try {
-                return replica.update(actor(), HybridTime.ofMillis(++millis), key, new Update(List.of(step)), name);
+                return replica.update(
+                        actor(), HybridTime.ofMillis(++millis), millis, key, new Update(List.of(step)), name);
             } catch (ImpossibleChangeException e) {
                 throw new AssertionError(e);
             }
@@ -197,7 +203,7 @@ public final class Peer {
 
     /** Does what is to be done about writes with several tries. */
     void settleDuplicates() {
-        replica.maintenance().settleDuplicates();
+        replica.maintenance().settleDuplicates(millis);
         commit();
     }
 

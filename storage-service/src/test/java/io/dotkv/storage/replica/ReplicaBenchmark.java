@@ -14,6 +14,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.storage.Mutation;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -136,7 +137,8 @@ final class ReplicaBenchmark {
     private void put(Replica replica, Key key, Actor actor) {
         try {
             if (actor.node() == 1) {
-                replica.replace(actor, time(), key, value(), Optional.empty(), null);
+                replica.replace(
+                        actor, time(), key, new Mutation.Replace<>(Optional.of(value()), Optional.empty()), null);
                 return;
             }
             DotSet clock = replica.reading().clock();

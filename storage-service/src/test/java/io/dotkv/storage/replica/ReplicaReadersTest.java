@@ -13,6 +13,7 @@ import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
+import io.dotkv.storage.Mutation;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.EngineException;
 import io.dotkv.storage.engine.MemoryEngine;
@@ -82,7 +83,12 @@ class ReplicaReadersTest {
     }
 
     private static void put(Replica replica, long counter) throws DamagedRowException {
-        replica.replace(WRITER, HybridTime.ZERO, key(counter), Bytes.utf8("v" + counter), Optional.empty(), null);
+        replica.replace(
+                WRITER,
+                HybridTime.ZERO,
+                key(counter),
+                new Mutation.Replace<>(Optional.of(Bytes.utf8("v" + counter)), Optional.empty()),
+                null);
     }
 
     private static void overwrite(Replica replica, long counter) throws DamagedRowException {

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.storage.Mutation;
 import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.engine.Engine;
@@ -138,7 +139,12 @@ class ReplicaTest {
     void readersSeeABatchOnlyWhenItIsWritten() throws DamagedRowException {
         ann.put("cart", "apples");
         Dot own = new Dot(ann.actor(), 2);
-        ann.replica.replace(ann.actor(), HybridTime.ZERO, Key.of("cart"), Bytes.utf8("pears"), Optional.empty(), null);
+        ann.replica.replace(
+                ann.actor(),
+                HybridTime.ZERO,
+                Key.of("cart"),
+                new Mutation.Replace<>(Optional.of(Bytes.utf8("pears")), Optional.empty()),
+                null);
         assertThat(ann.values("cart")).containsExactly("apples");
         Engine.Batch batch = new Engine.Batch();
         assertThat(ann.replica.flush(batch)).isTrue();

@@ -25,7 +25,9 @@ public record BatchItem(ByteString key, ByteString value) {
     private static final int MAX_LINES = 500_000;
 
     public static List<BatchItem> ofKeys(List<String> keys, KeyForm form) {
-        return keys.stream().map(key -> new BatchItem(form.bytes(key), ByteString.EMPTY)).toList();
+        return keys.stream()
+                .map(key -> new BatchItem(form.bytes(key), ByteString.EMPTY))
+                .toList();
     }
 
     /** From arguments in which keys and values alternate. */
@@ -54,7 +56,8 @@ public record BatchItem(ByteString key, ByteString value) {
         });
     }
 
-    private static List<BatchItem> read(Path file, InputStream in, Function<String, BatchItem> parse) throws IOException {
+    private static List<BatchItem> read(Path file, InputStream in, Function<String, BatchItem> parse)
+            throws IOException {
         ByteString bytes = ByteString.copyFrom(bytes(file, in));
         refuse(bytes.size() > MAX_FILE_BYTES, "the input has more than 16 MiB; split it, or use dotkv load");
         refuse(!bytes.isValidUtf8(), "the input is not UTF-8; use --raw-key for binary keys");

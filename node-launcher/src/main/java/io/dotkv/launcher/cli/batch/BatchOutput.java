@@ -11,6 +11,7 @@ import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.proto.replication.v1.GetResponse;
+import io.dotkv.proto.replication.v1.PutResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class BatchOutput {
     private long failed;
     private long missing;
     private long conflicts;
+    private long unmet;
 
     BatchOutput(Console console, Output form) {
         this.console = console;
@@ -100,6 +102,10 @@ final class BatchOutput {
                     + " failed, " + (keys - succeeded - failed) + " not sent.");
             throw worst;
         }
+        if (unmet > 0) {
+            console.say("the condition does not hold for " + DisplayText.count(unmet, "key", "keys") + ".");
+            return ExitCode.CONDITION_FAILED;
+        }
         if (missing > 0) {
             console.say(DisplayText.count(missing, "key has", "keys have") + " no plain value.");
         }
@@ -108,5 +114,14 @@ final class BatchOutput {
             return ExitCode.CONFLICT;
         }
         return missing > 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
+    }
+
+    void put(ByteString key, PutResponse response) {
+        unmet += response.getConditionFailed() ? 1 : 0;
+        written(
+                key,
+                response,
+                response.getContextBytes(),
+                response.getConditionFailed() ? "(condition failed)" : "stored");
     }
 }

@@ -91,17 +91,14 @@ public final class ManyKeys {
     }
 
     /** The function makes the request of an item with a request id. */
-    public int put(List<BatchItem> items, BiFunction<BatchItem, String, PutRequest> request, WriteOptions write) throws CallFailed {
-        return write(
-                BatchMethod.PUT,
-                items,
-                request,
-                write,
-                (key, response) -> output.written(key, response, response.getContextBytes(), "stored"));
+    public int put(List<BatchItem> items, BiFunction<BatchItem, String, PutRequest> request, WriteOptions write)
+            throws CallFailed {
+        return write(BatchMethod.PUT, items, request, write, (key, response) -> output.put(key, response));
     }
 
     /** The function makes the request of an item with a request id. */
-    public int delete(List<BatchItem> items, BiFunction<BatchItem, String, DeleteRequest> request, WriteOptions write) throws CallFailed {
+    public int delete(List<BatchItem> items, BiFunction<BatchItem, String, DeleteRequest> request, WriteOptions write)
+            throws CallFailed {
         return write(
                 BatchMethod.DELETE,
                 items,
@@ -118,9 +115,12 @@ public final class ManyKeys {
             BiConsumer<ByteString, R> show)
             throws CallFailed {
         String id = write.requestId();
-        refuse(id.length() > MAX_REQUEST_ID, "--request-id has up to " + MAX_REQUEST_ID + " characters for several keys");
+        refuse(
+                id.length() > MAX_REQUEST_ID,
+                "--request-id has up to " + MAX_REQUEST_ID + " characters for several keys");
         try {
-            return run(method, items, index -> request.apply(items.get(index), id + "/" + index), write.isRetried(), show);
+            return run(
+                    method, items, index -> request.apply(items.get(index), id + "/" + index), write.isRetried(), show);
         } catch (CallFailed failure) {
             if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
                 console.say("to resolve unknown outcomes, repeat the same command with --request-id " + id + ".");
@@ -140,7 +140,9 @@ public final class ManyKeys {
             int next = 0;
             boolean isAvailable = true;
             while (next < items.size() && isAvailable) {
-                List<Q> batch = IntStream.range(next, endOfBatch(items, next)).mapToObj(request).toList();
+                List<Q> batch = IntStream.range(next, endOfBatch(items, next))
+                        .mapToObj(request)
+                        .toList();
                 isAvailable = false;
                 for (KeyResult<R> result : method.call(client, batch, untilKnown)) {
                     ByteString key = items.get(next++).key();
@@ -166,7 +168,10 @@ public final class ManyKeys {
         Set<ByteString> keys = new HashSet<>();
         long bytes = 0;
         int end = first;
-        while (end < items.size() && keys.size() < BATCH_KEYS && bytes < BATCH_BYTES && keys.add(items.get(end).key())) {
+        while (end < items.size()
+                && keys.size() < BATCH_KEYS
+                && bytes < BATCH_BYTES
+                && keys.add(items.get(end).key())) {
             bytes += items.get(end).value().size();
             end++;
         }

@@ -39,6 +39,12 @@ public final class ExitCode {
     /** The command did its work, but its answer could not be written, or not all of it. */
     public static final int OUTPUT_LOST = 11;
 
+    /** A condition did not hold, or a lock is held by others. Nothing was changed. */
+    public static final int CONDITION_FAILED = 12;
+
+    /** The lease of a lock ended while its command ran. */
+    public static final int LOCK_LOST = 13;
+
     /** Stopped by SIGINT, as the shell tells it. */
     public static final int INTERRUPTED = 130;
 
@@ -55,6 +61,7 @@ public final class ExitCode {
     public static final String LINE_UNKNOWN_OUTCOME =
             "5:unknown outcome: the write may take effect; retry with its request id";
     public static final String LINE_REFUSED = "6:refused: invalid request, or a precondition failed";
+    public static final String LINE_CONDITION_FAILED = "12:condition failed: nothing was changed";
     public static final String LINE_INTERNAL = "7:internal: unexpected error";
 
     /**

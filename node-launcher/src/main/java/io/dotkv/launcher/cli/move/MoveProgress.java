@@ -7,7 +7,6 @@ import io.dotkv.proto.cluster.v1.AwaitedReason;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.MovePhase;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;
-import io.dotkv.proto.storage.v1.PartitionUsage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,7 +48,7 @@ record MoveProgress(String node, int partitions, long copied, long total, long m
             StorageSurvey.NodeSizes own = sizes.at(node);
             long copied = own.partitions().values().stream()
                     .filter(held -> plans.contains(held.getMadeUnder()))
-                    .mapToLong(PartitionUsage::getBytes)
+                    .mapToLong(sizes::copiedOf)
                     .sum();
             long left = moves.stream()
                     .mapToLong(move ->
@@ -80,6 +79,11 @@ record MoveProgress(String node, int partitions, long copied, long total, long m
     }
 
     /** A progress bar with the numbers. */
+    /** Without a rate. */
+    MoveProgress paused() {
+        return new MoveProgress(node, partitions, copied, total, 0);
+    }
+
     String line(int nameWidth) {
         int full = BAR_WIDTH * percent() / 100;
         String left = bytesPerSecond() < 1 || partitions == 0

@@ -79,9 +79,12 @@ public final class MovesStatus {
                 bars.add(progress.stream().reduce(MoveProgress::plus).orElseThrow());
             }
             int width = bars.stream().mapToInt(bar -> bar.node().length()).max().orElse(0);
-            bars.forEach(bar -> out.println(bar.line(width)));
-            layout.getAwaitedList().forEach(awaited -> out.println(MovesReport.sentence(awaited)));
-            pulls.keySet().forEach(node -> problemsOf(node).forEach(out::println));
+            boolean isPaused = layout.getMoves().getPaused();
+            bars.forEach(bar -> out.println((isPaused ? bar.paused() : bar).line(width)));
+            if (!isPaused) {
+                layout.getAwaitedList().forEach(awaited -> out.println(MovesReport.sentence(awaited)));
+                pulls.keySet().forEach(node -> problemsOf(node).forEach(out::println));
+            }
             out.println();
         }
         pending.forEach(out::println);

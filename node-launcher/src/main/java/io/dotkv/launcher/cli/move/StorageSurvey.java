@@ -10,6 +10,7 @@ import io.dotkv.proto.storage.v1.PartitionUsage;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The sizes of partitions at each node, as far as the nodes can be reached from here.
@@ -60,5 +61,19 @@ record StorageSurvey(Map<String, NodeSizes> byNode) {
                         .filter(keys -> keys > 0)
                         .average()
                         .orElse(0));
+    }
+
+    /**
+     * The bytes of a new replica, up to those of an older one: the engine counts copied rows twice until it compacts.
+     */
+    long copiedOf(PartitionUsage replica) {
+        return Math.min(
+                replica.getBytes(),
+                byNode.values().stream()
+                        .flatMap(sizes -> Stream.ofNullable(sizes.partitions.get(replica.getPartition())))
+                        .filter(other -> other.getMadeUnder() < replica.getMadeUnder())
+                        .mapToLong(PartitionUsage::getBytes)
+                        .max()
+                        .orElse(Long.MAX_VALUE));
     }
 }

@@ -32,7 +32,7 @@ public final class ClientOptions {
         return endpoint.only(why);
     }
 
-    Duration timeout() {
+    public Duration timeout() {
         return timeout;
     }
 }

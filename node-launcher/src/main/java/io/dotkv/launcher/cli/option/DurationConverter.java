@@ -6,10 +6,13 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a duration: a whole number with {@code ms}, {@code s}, {@code m} or {@code h}, at least one millisecond. */
+/**
+ * Parses a duration: a whole number with {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}, at least one
+ * millisecond.
+ */
 public final class DurationConverter implements ITypeConverter<Duration> {
     private static final Duration LONGEST = Duration.ofDays(366);
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
     @Override
     public Duration convert(String text) {
@@ -22,6 +25,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
             case "ms" -> Duration.ofMillis(number);
             case "s" -> Duration.ofSeconds(number);
             case "m" -> Duration.ofMinutes(number);
+            case "d" -> Duration.ofDays(number);
             default -> Duration.ofHours(number);
         };
         if (span.compareTo(LONGEST) > 0) {

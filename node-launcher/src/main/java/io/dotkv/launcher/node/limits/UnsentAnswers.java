@@ -68,7 +68,9 @@ public final class UnsentAnswers {
                     status("The batch was executed, but its results were dropped: too many response bytes are "
                                     + "queued on this node. Retry later with the same request ids.")
                             .setCode(Code.ABORTED_VALUE)
-                            .addDetails(Any.pack(WriteOutcome.newBuilder().setOutcome(Outcome.UNKNOWN).build()))
+                            .addDetails(Any.pack(WriteOutcome.newBuilder()
+                                    .setOutcome(Outcome.UNKNOWN)
+                                    .build()))
                             .build());
         }
         return overloaded("The call was not answered: too many response bytes are queued on this node for "

@@ -10,6 +10,7 @@ class UnsentAnswersTest {
     @ParameterizedTest
     @CsvSource({"PutMany,ABORTED", "DeleteMany,ABORTED", "GetMany,RESOURCE_EXHAUSTED"})
     void aDroppedAnswerDoesNotClaimThatWritesWereNotApplied(String rpc, String code) {
-        assertThat(UnsentAnswers.refusal(ReplicationServiceGrpc.SERVICE_NAME + "/" + rpc)).hasMessageStartingWith(code);
+        assertThat(UnsentAnswers.refusal(ReplicationServiceGrpc.SERVICE_NAME + "/" + rpc))
+                .hasMessageStartingWith(code);
     }
 }

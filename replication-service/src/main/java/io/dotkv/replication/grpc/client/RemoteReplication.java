@@ -5,6 +5,7 @@ import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceStub;
 import io.dotkv.proto.replication.v1.UpdateRequest;
+import io.dotkv.proto.replication.v1.UpdateResponse;
 import io.dotkv.replication.ContentResult;
 import io.dotkv.replication.ContextToken;
 import io.dotkv.replication.Failure;
@@ -46,6 +47,16 @@ public final class RemoteReplication implements Replication {
     }
 
     private CompletionStage<WriteResult> update(Operation.Write write, Update update) {
+        if (update.isRenewal()) {
+            return call(
+                    write,
+                    ReplicationServiceStub::expire,
+                    ClientUpdateCodec.expireRequest(write, update),
+                    response -> ClientCodec.update(UpdateResponse.newBuilder()
+                            .addAllAcknowledgedBy(response.getAcknowledgedByList())
+                            .build()),
+                    error -> ClientCodec.failedWrite(write, error));
+        }
         Optional<UpdateRequest> request = ClientUpdateCodec.updateRequest(write, update);
         if (request.isEmpty()) {
             Failure failure = new Failure(

@@ -35,6 +35,7 @@ import io.dotkv.replication.PageToken;
 import io.dotkv.replication.ReadResult;
 import io.dotkv.replication.ScanResult;
 import io.dotkv.replication.WriteResult;
+import io.dotkv.storage.Mutation;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import java.util.List;
@@ -53,8 +54,16 @@ public final class ClientCodec {
     private ClientCodec() {}
 
     public static PutRequest putRequest(Operation.Write write) {
-        return PutRequest.newBuilder()
-                .setRawKey(share(write.key().bytes()))
+        PutRequest.Builder request = PutRequest.newBuilder();
+        if (write.mutation() instanceof Mutation.Replace<ContextToken> put) {
+            request.setIfAbsent(put.expected().absent())
+                    .setIfFound(put.expected().found())
+                    .setIfContext(put.expected().covered());
+            if (put.expiresMillis() != 0) {
+                request.setExpiresAt(TimeCodec.timestamp(put.expiresMillis()));
+            }
+        }
+        return request.setRawKey(share(write.key().bytes()))
                 .setRawValue(share(write.mutation().payload().orElse(Bytes.EMPTY)))
                 .setContext(write.mutation().context().map(ContextToken::text).orElse(""))
                 .setConsistency(ConsistencyCodec.encode(write.level()))
@@ -104,6 +113,10 @@ public final class ClientCodec {
     }
 
     public static WriteResult put(PutResponse response) {
+        if (response.getConditionFailed()) {
+            return new WriteResult.NotApplied(
+                    new Failure(Failure.Reason.CONDITION_FAILED, "The condition of the put does not hold."), 0, "");
+        }
         return applied(
                 new ContextToken(response.getContext()),
                 response.getReplaced(),
@@ -250,10 +263,13 @@ public final class ClientCodec {
             case VALUE -> value.getValueBytes();
             case RAW_VALUE, VALUEFORM_NOT_SET -> value.getRawValue();
         };
-        long millis =
-                value.getWrittenAt().getSeconds() * 1000 + value.getWrittenAt().getNanos() / 1_000_000;
+        long millis = TimeCodec.millis(value.getWrittenAt());
         return new Leaf(
-                dot(value.getDot()), Bytes.EMPTY, HybridTime.ofMillis(millis), Bytes.wrap(payload.toByteArray()));
+                dot(value.getDot()),
+                Bytes.EMPTY,
+                HybridTime.ofMillis(millis),
+                Bytes.wrap(payload.toByteArray()),
+                TimeCodec.millis(value.getExpiresAt()));
     }
 
     /** @throws IllegalArgumentException when it is not the text of a dot */

@@ -12,6 +12,7 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.proto.replication.v1.ExpireRequest;
 import io.dotkv.proto.replication.v1.FieldChange;
 import io.dotkv.proto.replication.v1.FlagChange;
 import io.dotkv.proto.replication.v1.ReadRequest;
@@ -51,10 +52,24 @@ public final class ClientUpdateCodec {
                 request.setField(same, change);
             }
         });
+        if (update.expiresMillis() != 0) {
+            request.setExpiresAt(TimeCodec.timestamp(update.expiresMillis()));
+        }
         UpdateRequest made = request.build();
         List<Step> understood =
                 new ReplicationUpdateCodec(new RequestCheck("The update"), Integer.MAX_VALUE).steps(made);
         return understood.equals(update.steps()) ? Optional.of(made) : Optional.empty();
+    }
+
+    /** The message of an update that only changes the expiry. */
+    public static ExpireRequest expireRequest(Operation.Write write, Update update) {
+        ExpireRequest.Builder request = ExpireRequest.newBuilder()
+                .setRawKey(share(write.key().bytes()))
+                .setConsistency(ConsistencyCodec.encode(write.level()));
+        return update.expiresMillis() == 0
+                ? request.build()
+                : request.setExpiresAt(TimeCodec.timestamp(update.expiresMillis()))
+                        .build();
     }
 
     private static void add(Step step, FieldChange.Builder root) {
@@ -107,6 +122,7 @@ public final class ClientUpdateCodec {
             case TypeChange.Put put -> throw misfit(put);
             case TypeChange.PutBeside put -> throw misfit(put);
             case TypeChange.Increase increase -> throw misfit(increase);
+            case TypeChange.Renew renew -> throw misfit(renew);
             case TypeChange.Switch flag -> throw misfit(flag);
         }
     }
@@ -164,7 +180,8 @@ public final class ClientUpdateCodec {
                 elements(message.getRemoveWinsSet()),
                 message.hasFlag() ? Optional.of(true) : Optional.empty(),
                 message.hasDisableWinsFlag() ? Optional.of(false) : Optional.empty(),
-                fields);
+                fields,
+                ContentCodec.expiries(message));
     }
 
     private static SortedSet<Bytes> elements(SetValue set) {

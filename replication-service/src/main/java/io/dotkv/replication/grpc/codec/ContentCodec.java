@@ -21,6 +21,7 @@ import io.dotkv.replication.Operation;
 import io.dotkv.replication.Portion;
 import io.dotkv.replication.route.KeyText;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SortedSet;
 
 /** Encodes the contents of a key. Any thread. */
@@ -72,7 +73,23 @@ public final class ContentCodec {
                 case MAP -> message.setMap(map(content));
             }
         }
+        content.expiries()
+                .forEach(expiry -> message.addExpiriesBuilder()
+                        .setType(encode(expiry.type()))
+                        .setElement(share(expiry.element()))
+                        .setPosition(expiry.position())
+                        .setExpiresAt(TimeCodec.timestamp(expiry.millis())));
         return message.build();
+    }
+
+    static List<Content.Expiry> expiries(io.dotkv.proto.replication.v1.Content message) {
+        return message.getExpiriesList().stream()
+                .map(expiry -> new Content.Expiry(
+                        ClientUpdateCodec.decode(expiry.getType()),
+                        Bytes.wrap(expiry.getElement().toByteArray()),
+                        expiry.getPosition(),
+                        TimeCodec.millis(expiry.getExpiresAt())))
+                .toList();
     }
 
     private static RegisterValues registers(Content content) {

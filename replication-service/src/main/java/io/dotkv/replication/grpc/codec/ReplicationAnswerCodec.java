@@ -2,7 +2,6 @@ package io.dotkv.replication.grpc.codec;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -11,6 +10,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.replication.v1.DeleteResponse;
 import io.dotkv.proto.replication.v1.Entry;
+import io.dotkv.proto.replication.v1.ExpireResponse;
 import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.Presence;
@@ -31,7 +31,17 @@ import java.util.List;
 public final class ReplicationAnswerCodec {
     private ReplicationAnswerCodec() {}
 
+    public static ExpireResponse expire(WriteResult result) throws FailureException {
+        return ExpireResponse.newBuilder()
+                .addAllAcknowledgedBy(names(applied(result).acknowledgedBy()))
+                .build();
+    }
+
     public static PutResponse put(Operation.Write write, WriteResult result) throws FailureException {
+        if (result instanceof WriteResult.NotApplied refused
+                && refused.failure().reason() == Failure.Reason.CONDITION_FAILED) {
+            return PutResponse.newBuilder().setConditionFailed(true).build();
+        }
         WriteResult.Applied applied = applied(result);
         return PutResponse.newBuilder()
                 .setContext(applied.context().text())
@@ -126,12 +136,13 @@ public final class ReplicationAnswerCodec {
     }
 
     static Value value(Key key, Leaf leaf, Form form) throws FailureException {
-        long millis = leaf.time().millis();
+
         Value.Builder value = Value.newBuilder()
                 .setDot(leaf.dot().toString())
-                .setWrittenAt(Timestamp.newBuilder()
-                        .setSeconds(Math.floorDiv(millis, 1000L))
-                        .setNanos((int) Math.floorMod(millis, 1000L) * 1_000_000));
+                .setWrittenAt(TimeCodec.timestamp(leaf.time().millis()));
+        if (leaf.expiresMillis() != 0) {
+            value.setExpiresAt(TimeCodec.timestamp(leaf.expiresMillis()));
+        }
         ByteString payload = share(leaf.payload());
         if (isText(payload, form)) {
             value.setValueBytes(text(payload, key, "value"));
@@ -160,7 +171,7 @@ public final class ReplicationAnswerCodec {
     }
 
     /** Kernel bytes never change, so that they need not be copied. */
-    static ByteString share(Bytes bytes) {
+    public static ByteString share(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 }

@@ -1,12 +1,12 @@
 package io.dotkv.replication.grpc.codec;
 
 import com.google.common.primitives.Booleans;
-import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.replication.v1.DeleteRequest;
+import io.dotkv.proto.replication.v1.ExpireRequest;
 import io.dotkv.proto.replication.v1.ExplainRequest;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
@@ -23,13 +23,14 @@ import io.dotkv.storage.ScanRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Decodes requests. It checks every field, and reports all invalid ones at once. Any thread. */
 public final class ReplicationRequestCodec {
     private static final int MAX_PAGE = 10_000;
     private static final int DEFAULT_PAGE = 1_000;
-    private static final int MAX_REQUEST_ID = 64;
+
     /** What gRPC clients take unless they are told otherwise. */
     private static final int DEFAULT_ANSWER_BYTES = 4 << 20;
 
@@ -37,13 +38,16 @@ public final class ReplicationRequestCodec {
 
     private final int maxValueBytes;
     private final boolean isSloppy;
+    private final LongSupplier wallMillis;
     private final Supplier<String> requestIds;
 
     /**
      * @param isSloppy whether writes are sloppy that do not say it
      * @param requestIds makes ids for writes that have none
      */
-    public ReplicationRequestCodec(int maxValueBytes, boolean isSloppy, Supplier<String> requestIds) {
+    public ReplicationRequestCodec(
+            int maxValueBytes, boolean isSloppy, Supplier<String> requestIds, LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
         this.maxValueBytes = maxValueBytes;
         this.isSloppy = isSloppy;
         this.requestIds = requestIds;
@@ -54,8 +58,8 @@ public final class ReplicationRequestCodec {
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Bytes value = switch (request.getValueFormCase()) {
-            case VALUE -> value("value", request.getValueBytes(), check);
-            case RAW_VALUE -> value("raw_value", request.getRawValue(), check);
+            case VALUE -> check.value("value", request.getValueBytes(), maxValueBytes);
+            case RAW_VALUE -> check.value("raw_value", request.getRawValue(), maxValueBytes);
             case VALUEFORM_NOT_SET -> {
                 check.wrong("value", "is missing: set value, or raw_value for bytes; to remove the key, delete it");
                 yield Bytes.EMPTY;
@@ -63,14 +67,41 @@ public final class ReplicationRequestCodec {
         };
         Consistency level = check.level(request.getConsistency());
         String requestId = requestId(request.getRequestId(), check);
-        return new Operation.Write(
-                        check.passed(key),
-                        Optional.of(value),
-                        context(request.getContext()),
-                        level,
-                        requestId,
-                        deadlineNanos)
+        Mutation<ContextToken> put = new Mutation.Replace<>(
+                Optional.of(value),
+                context(request.getContext()),
+                TimeCodec.expiry(
+                        request.hasTtl() ? request.getTtl() : null,
+                        request.hasExpiresAt() ? request.getExpiresAt() : null,
+                        wallMillis,
+                        check),
+                expected(request, check));
+        return new Operation.Write(check.passed(key), put, level, requestId, deadlineNanos)
                 .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy);
+    }
+
+    private static Mutation.Expected expected(PutRequest request, RequestCheck check) {
+        if (request.getIfAbsent() && request.getIfFound()) {
+            check.wrong("if_absent", "cannot be set together with if_found");
+        }
+        if (request.getIfContext() && request.getContext().isEmpty()) {
+            check.wrong("if_context", "needs the context of an earlier answer");
+        }
+        return new Mutation.Expected(request.getIfAbsent(), request.getIfFound(), request.getIfContext());
+    }
+
+    public Operation.Write decode(ExpireRequest request, long deadlineNanos) throws FailureException {
+        RequestCheck check = new RequestCheck("The change of expiry", true);
+        Key key = check.key(
+                request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
+        Update renewal = Update.renewal(TimeCodec.expiry(
+                request.hasTtl() ? request.getTtl() : null,
+                request.hasExpiresAt() ? request.getExpiresAt() : null,
+                wallMillis,
+                check));
+        Consistency level = check.level(request.getConsistency());
+        return new Operation.Write(
+                check.passed(key), new Mutation.Typed<>(renewal), level, requestIds.get(), deadlineNanos);
     }
 
     public Operation.Write decode(DeleteRequest request, long deadlineNanos) throws FailureException {
@@ -120,11 +151,16 @@ public final class ReplicationRequestCodec {
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         List<Step> steps = new ReplicationUpdateCodec(check, maxValueBytes).steps(request);
+        long expiresMillis = TimeCodec.expiry(
+                request.hasTtl() ? request.getTtl() : null,
+                request.hasExpiresAt() ? request.getExpiresAt() : null,
+                wallMillis,
+                check);
         Consistency level = check.level(request.getConsistency());
         String requestId = requestId(request.getRequestId(), check);
         return new Operation.Write(
                 check.passed(key),
-                new Mutation.Typed<>(new Update(steps)),
+                new Mutation.Typed<>(new Update(steps, expiresMillis)),
                 level,
                 requestId,
                 deadlineNanos,
@@ -191,34 +227,11 @@ public final class ReplicationRequestCodec {
         return given == 0 ? DEFAULT_ANSWER_BYTES : given;
     }
 
-    private Bytes value(String field, ByteString value, RequestCheck check) {
-        if (value.size() > maxValueBytes) {
-            check.wrong(field, "has " + value.size() + " bytes, which is over this server's limit of " + maxValueBytes);
-            return Bytes.EMPTY;
-        }
-        return Bytes.wrap(value.toByteArray());
-    }
-
     private static Optional<ContextToken> context(String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(new ContextToken(text));
     }
 
     private String requestId(String given, RequestCheck check) {
-        if (given.isEmpty()) {
-            return requestIds.get();
-        }
-        if (given.length() > MAX_REQUEST_ID || !isPrintableAscii(given)) {
-            check.wrong("request_id", "has 1 to " + MAX_REQUEST_ID + " printable ASCII characters (a UUID does well)");
-        }
-        return given;
-    }
-
-    private static boolean isPrintableAscii(String text) {
-        for (int index = 0; index < text.length(); index++) {
-            if (text.charAt(index) < ' ' || text.charAt(index) > '~') {
-                return false;
-            }
-        }
-        return true;
+        return given.isEmpty() ? requestIds.get() : check.requestId(given);
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.grpc.codec;
 
+import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.rpc.BadRequest.FieldViolation;
 import io.dotkv.kernel.Bytes;
@@ -7,6 +8,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.replication.Consistency;
+import io.dotkv.storage.strict.KeySpace;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,8 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the invalid fields of one request. One thread. */
-final class RequestCheck {
+public final class RequestCheck {
     private static final int ENOUGH_CHARS = 400;
+    private static final int MAX_REQUEST_ID = 64;
+    private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
 
     private final String subject;
     private final boolean isWrite;
@@ -24,17 +28,17 @@ final class RequestCheck {
     private @Nullable List<FieldViolation> violations;
 
     /** Of a request that writes nothing. */
-    RequestCheck(String subject) {
+    public RequestCheck(String subject) {
         this(subject, false);
     }
 
-    RequestCheck(String subject, boolean isWrite) {
+    public RequestCheck(String subject, boolean isWrite) {
         this.subject = subject;
         this.isWrite = isWrite;
     }
 
     /** Notes what is wrong with a field. The first of very many are enough, and fit into the trailer of a call. */
-    void wrong(String field, String description) {
+    public void wrong(String field, String description) {
         if (violations == null) {
             violations = new ArrayList<>();
         }
@@ -50,7 +54,7 @@ final class RequestCheck {
 
     /** The key, which a request has as text or as bytes. */
     @Nullable
-    Key key(@Nullable ByteString text, @Nullable ByteString raw) {
+    public Key key(@Nullable ByteString text, @Nullable ByteString raw) {
         if (text != null) {
             return key("key", text);
         }
@@ -115,7 +119,7 @@ final class RequestCheck {
         return dots;
     }
 
-    void passed() throws FailureException {
+    public void passed() throws FailureException {
         if (violations != null) {
             throw failure();
         }
@@ -126,11 +130,43 @@ final class RequestCheck {
         return new FailureException(StatusTable.invalid(subject, violations == null ? List.of() : violations, isWrite));
     }
 
-    Key passed(@Nullable Key key) throws FailureException {
+    public Key passed(@Nullable Key key) throws FailureException {
         passed();
         if (key == null) {
             throw new IllegalStateException("a request without a key has passed");
         }
         return key;
+    }
+
+    /** The name of a strict key, or of something else that is kept as one. */
+    public Bytes name(String field, String name) {
+        Bytes bytes = Bytes.utf8(name);
+        if (bytes.isEmpty() || bytes.length() > KeySpace.MAX_KEY_BYTES) {
+            wrong(field, "has 1 to " + KeySpace.MAX_KEY_BYTES + " bytes, not " + bytes.length());
+        }
+        return bytes;
+    }
+
+    /** An unsigned number up to a limit. */
+    public int atMost(String field, int number, int limit) {
+        if (Integer.compareUnsigned(number, limit) > 0) {
+            wrong(field, "is " + Integer.toUnsignedString(number) + " and may be up to " + limit);
+        }
+        return number;
+    }
+
+    public String requestId(String given) {
+        if (given.length() > MAX_REQUEST_ID || !PRINTABLE.matchesAllOf(given)) {
+            wrong("request_id", "has 1 to " + MAX_REQUEST_ID + " printable ASCII characters (a UUID does well)");
+        }
+        return given;
+    }
+
+    public Bytes value(String field, ByteString value, int maxBytes) {
+        if (value.size() > maxBytes) {
+            wrong(field, "has " + value.size() + " bytes, which is over this server's limit of " + maxBytes);
+            return Bytes.EMPTY;
+        }
+        return Bytes.wrap(value.toByteArray());
     }
 }

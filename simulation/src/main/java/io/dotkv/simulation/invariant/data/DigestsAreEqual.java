@@ -46,6 +46,6 @@ public final class DigestsAreEqual implements Invariant {
 
     /** Whether they differ. A row that still has a residual context is in neither of a scrub's sums. */
     private static boolean differ(Digests.Range one, Digests.Range other) {
-        return one.isWhole() && other.isWhole() && !one.equals(other);
+        return one.isWhole() && other.isWhole() && !one.hash().equals(other.hash());
     }
 }

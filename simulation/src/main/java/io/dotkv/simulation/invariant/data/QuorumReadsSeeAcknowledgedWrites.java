@@ -31,7 +31,10 @@ public final class QuorumReadsSeeAcknowledgedWrites implements Invariant {
     @Override
     public void read(ClientRead read, Verdict verdict) {
         for (ClientWrite write : history.promised(read.key())) {
-            if (write.endedNanos() <= read.beganNanos() && write.required() + read.required() > replicas) {
+            // A sloppy write can lose its only replica. It then waits at a fallback, which reads do not ask.
+            if (write.required() > history.losses()
+                    && write.endedNanos() <= read.beganNanos()
+                    && write.required() + read.required() > replicas) {
                 check(read, write, write.dot().orElseThrow(), verdict);
             }
         }

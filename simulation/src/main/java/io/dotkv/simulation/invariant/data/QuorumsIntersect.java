@@ -12,7 +12,6 @@ import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.storage.PartitionClock;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,8 +34,8 @@ public final class QuorumsIntersect implements Invariant {
     private final History history;
     private final int majority;
     private final Map<Integer, SimulatedNode> members = new TreeMap<>();
-    private final Map<PartitionId, TreeMap<Long, Placement>> placements = new HashMap<>();
-    private final Map<PartitionId, DotSet> acknowledged = new HashMap<>();
+    private final Map<PartitionId, TreeMap<Long, Placement>> placements = new TreeMap<>();
+    private final Map<PartitionId, DotSet> acknowledged = new TreeMap<>();
     private long layoutVersion;
 
     public QuorumsIntersect(History history, int replicas) {

@@ -137,7 +137,10 @@ public final class AlgebraCodec {
     }
 
     public static io.dotkv.proto.storage.v1.Delta encode(Delta delta) {
-        return encode(delta, delta.context(), delta.events());
+        var message = encode(delta, delta.context(), delta.events());
+        return delta.history().isPresent()
+                ? message.toBuilder().setHistory(encode(delta.history().get())).build()
+                : message;
     }
 
     /**
@@ -167,7 +170,8 @@ public final class AlgebraCodec {
     }
 
     public static Delta decode(io.dotkv.proto.storage.v1.Delta delta) throws MalformedException {
-        return decode(delta, decodeLeaves(delta.getLeavesList()), decode(delta.getContext()), List.of());
+        Delta decoded = decode(delta, decodeLeaves(delta.getLeavesList()), decode(delta.getContext()), List.of());
+        return delta.hasHistory() ? decoded.withHistory(decode(delta.getHistory())) : decoded;
     }
 
     /** The delta that was encoded beside this base. */
@@ -211,6 +215,7 @@ public final class AlgebraCodec {
                 .setPath(encode(leaf.path()))
                 .setTime(leaf.time().packed())
                 .setPayload(encode(leaf.payload()))
+                .setExpiresMillis(leaf.expiresMillis())
                 .build();
     }
 
@@ -221,9 +226,18 @@ public final class AlgebraCodec {
                     decode(leaf.getDot()),
                     decode(leaf.getPath()),
                     new HybridTime(leaf.getTime()),
-                    decode(leaf.getPayload())));
+                    decode(leaf.getPayload()),
+                    millis(leaf.getExpiresMillis())));
         }
         return leaves;
+    }
+
+    /** A wall time or a duration, of at most 48 bits. */
+    static long millis(long millis) throws MalformedException {
+        if (millis >>> 48 != 0) {
+            throw new MalformedException("a time is too large: " + Long.toUnsignedString(millis) + " ms");
+        }
+        return millis;
     }
 
     static MalformedException malformed(IllegalArgumentException e) {

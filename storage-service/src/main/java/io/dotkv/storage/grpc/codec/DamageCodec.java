@@ -29,7 +29,8 @@ public final class DamageCodec {
                 .setPartition(request.partition().number())
                 .setCommon(AlgebraCodec.encode(request.common()))
                 .setAfter(AlgebraCodec.encode(request.after()))
-                .setRowsPerRange(request.rowsPerRange());
+                .setRowsPerRange(request.rowsPerRange())
+                .setLiveAtMillis(request.liveAtMillis());
         request.ends().forEach(end -> message.addEnds(AlgebraCodec.encode(end)));
         return message.build();
     }
@@ -47,6 +48,7 @@ public final class DamageCodec {
                 after,
                 ends(after, request.getEndsList()),
                 StorageRequestCodec.positive("rows_per_range", request.getRowsPerRange()),
+                AlgebraCodec.millis(request.getLiveAtMillis()),
                 deadlineNanos);
     }
 

@@ -38,6 +38,7 @@ public final class PullCodec {
         PullRequest.Builder message = PullRequest.newBuilder()
                 .setPlacement(request.placement())
                 .setNodeNumber(request.node())
+                .setWallMillis(request.wallMillis())
                 .setTakesBase(true);
         for (PartitionClock clock : request.clocks()) {
             message.addClocks(encode(clock));
@@ -58,7 +59,8 @@ public final class PullCodec {
         return new Requests.Pull(
                 StorageRequestCodec.placement(request.getPlacement()),
                 StorageRequestCodec.positive("node_number", request.getNodeNumber()),
-                clocks);
+                clocks,
+                AlgebraCodec.millis(request.getWallMillis()));
     }
 
     public static io.dotkv.proto.storage.v1.PartitionClock encode(PartitionClock clock) {
@@ -68,6 +70,7 @@ public final class PullCodec {
                 .setReplica(clock.replica())
                 .setVoting(clock.voting())
                 .setPlacement(clock.placement())
+                .setFence(clock.fence())
                 .addAllPromises(clock.promises().stream().map(PullCodec::encode).toList());
         if (!clock.unnamed().isEmpty()) {
             message.setUnnamed(AlgebraCodec.encode(clock.unnamed()));
@@ -109,7 +112,8 @@ public final class PullCodec {
                 promises(clock.getPromisesList()),
                 clock.hasUnnamed() ? AlgebraCodec.decode(clock.getUnnamed()) : DotSet.EMPTY,
                 StorageRequestCodec.placement(clock.getPlacement()),
-                clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty());
+                clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty(),
+                clock.getFence());
     }
 
     private static PartitionClock.ResumePoint decode(ResumePoint point) throws MalformedException {

@@ -65,6 +65,7 @@ public final class StorageAnswerCodec {
                 .setDot(AlgebraCodec.encode(delta.events().getFirst()))
                 .setReplaced(assignment.replaced())
                 .setRepeated(assignment.repeated());
+        delta.history().ifPresent(record -> message.setHistory(AlgebraCodec.encode(record)));
         if (delta.events().size() > 1) {
             message.setDots(delta.events().size());
         }
@@ -87,8 +88,9 @@ public final class StorageAnswerCodec {
     public static StampedWrite decode(Assigned assigned, Requests.Mutate request) throws MalformedException {
         List<Dot> dots = dots(assigned);
         try {
+            Delta delta = delta(assigned, request, dots);
             return new StampedWrite(
-                    delta(assigned, request, dots),
+                    assigned.hasHistory() ? delta.withHistory(AlgebraCodec.decode(assigned.getHistory())) : delta,
                     StorageRequestCodec.notNegative("replaced", assigned.getReplaced()),
                     assigned.getRepeated());
         } catch (IllegalArgumentException e) {
@@ -119,12 +121,14 @@ public final class StorageAnswerCodec {
             return new Delta(request.key(), row.leaves(), row.context(), dots);
         }
         List<Leaf> leaves = new ArrayList<>(1);
-        if (request.payload().isPresent()) {
+        if (request.mutation() instanceof Mutation.Replace<DotSet> put
+                && put.payload().isPresent()) {
             leaves.add(new Leaf(
                     dots.getFirst(),
                     Bytes.EMPTY,
                     new HybridTime(assigned.getTime()),
-                    request.payload().get()));
+                    put.payload().get(),
+                    put.expiresMillis()));
         }
         return new Delta(request.key(), leaves, AlgebraCodec.decode(assigned.getContext()), dots);
     }

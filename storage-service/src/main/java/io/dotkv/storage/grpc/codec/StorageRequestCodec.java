@@ -63,6 +63,10 @@ public final class StorageRequestCodec {
             case Mutation.Replace<DotSet> replace -> {
                 message.setReplaces(
                         replace.context().isPresent() ? Replaces.WHAT_THE_CONTEXT_COVERS : Replaces.EVERYTHING_SEEN);
+                message.setExpiresMillis(replace.expiresMillis())
+                        .setIfAbsent(replace.expected().absent())
+                        .setIfFound(replace.expected().found())
+                        .setIfCovered(replace.expected().covered());
                 replace.payload().ifPresent(payload -> message.setPayload(AlgebraCodec.encode(payload)));
                 replace.context().ifPresent(context -> message.setContext(AlgebraCodec.encode(context)));
             }
@@ -87,7 +91,9 @@ public final class StorageRequestCodec {
         if (!request.hasUpdate()) {
             return new Mutation.Replace<>(
                     request.hasPayload() ? Optional.of(AlgebraCodec.decode(request.getPayload())) : Optional.empty(),
-                    context(request));
+                    context(request),
+                    AlgebraCodec.millis(request.getExpiresMillis()),
+                    new Mutation.Expected(request.getIfAbsent(), request.getIfFound(), request.getIfCovered()));
         }
         if (request.hasPayload() || request.hasContext() || request.getReplaces() != Replaces.REPLACES_UNSPECIFIED) {
             throw new MalformedException(

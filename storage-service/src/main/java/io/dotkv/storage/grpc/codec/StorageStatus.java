@@ -50,6 +50,7 @@ public final class StorageStatus {
                     CONTEXT_FROM_NOWHERE,
                     TOO_MANY_SIBLINGS,
                     CHANGE_IMPOSSIBLE,
+                    CONDITION_FAILED,
                     WRONG_IDENTITY -> Status.FAILED_PRECONDITION;
         };
     }

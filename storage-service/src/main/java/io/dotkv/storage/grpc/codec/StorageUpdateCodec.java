@@ -16,7 +16,7 @@ final class StorageUpdateCodec {
     private StorageUpdateCodec() {}
 
     static io.dotkv.proto.storage.v1.Update encode(Update update) {
-        var message = io.dotkv.proto.storage.v1.Update.newBuilder();
+        var message = io.dotkv.proto.storage.v1.Update.newBuilder().setExpiresMillis(update.expiresMillis());
         for (Step step : update.steps()) {
             message.addSteps(encode(step));
         }
@@ -37,6 +37,7 @@ final class StorageUpdateCodec {
             case TypeChange.Remove remove -> message.setRemove(AlgebraCodec.encode(remove.element()));
             case TypeChange.Switch flag -> message.setSwitchOn(flag.on());
             case TypeChange.Clear clear -> message.setClear(true);
+            case TypeChange.Renew renew -> message.setRenew(true);
         }
         return message.build();
     }
@@ -51,7 +52,7 @@ final class StorageUpdateCodec {
             for (var step : update.getStepsList()) {
                 steps.add(decode(step));
             }
-            return new Update(steps);
+            return new Update(steps, AlgebraCodec.millis(update.getExpiresMillis()));
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }
@@ -76,6 +77,7 @@ final class StorageUpdateCodec {
             case ADD -> new TypeChange.Add(AlgebraCodec.decode(step.getAdd()));
             case REMOVE -> new TypeChange.Remove(AlgebraCodec.decode(step.getRemove()));
             case SWITCH_ON -> new TypeChange.Switch(step.getSwitchOn());
+            case RENEW -> new TypeChange.Renew();
             case CLEAR -> {
                 if (!step.getClear()) {
                     throw new MalformedException("a step clears, or does something else");

@@ -7,6 +7,7 @@ import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.Storage;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.TimeLimits;
 import io.dotkv.wire.SerialTask;
@@ -143,6 +144,11 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
                                     call.getApply(),
                                     limits.deadline(call.getApply().getTimeoutMicros(), now)))
                             .whenComplete(answer::ofApply);
+                case PAXOS ->
+                    storage.paxos(PaxosCodec.decode(
+                                    call.getPaxos(),
+                                    limits.deadline(call.getPaxos().getTimeoutMicros(), now)))
+                            .whenComplete(answer::ofPaxos);
                 case MUTATE -> {
                     Requests.Mutate mutation = StorageRequestCodec.decode(
                             call.getMutate(), limits.deadline(call.getMutate().getTimeoutMicros(), now));

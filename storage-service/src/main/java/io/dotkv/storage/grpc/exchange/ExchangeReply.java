@@ -12,7 +12,9 @@ import io.dotkv.storage.Refusal;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
+import io.dotkv.storage.strict.PaxosReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,22 @@ final class ExchangeReply {
             case Outcome.Done<Long> done -> durable(done.value());
             case Outcome.Refused<Long> refused -> refused(refused.refusal());
             case Outcome.Unknown<Long> unknown -> lost(unknown.reason());
+            case null -> failed(failure);
+        }
+    }
+
+    void ofPaxos(@Nullable Outcome<PaxosReply> outcome, @Nullable Throwable failure) {
+        switch (outcome) {
+            case Outcome.Done<PaxosReply> done -> {
+                Reply reply = reply().setPaxos(PaxosCodec.encode(done.value())).build();
+                if (stream.hasRoomFor(reply.getSerializedSize())) {
+                    last(reply);
+                } else {
+                    lost("too many response bytes are queued for the caller");
+                }
+            }
+            case Outcome.Refused<PaxosReply> refused -> refused(refused.refusal());
+            case Outcome.Unknown<PaxosReply> unknown -> lost(unknown.reason());
             case null -> failed(failure);
         }
     }

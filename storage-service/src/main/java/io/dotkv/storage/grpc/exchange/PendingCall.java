@@ -10,8 +10,11 @@ import io.dotkv.storage.Refusal;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
 import io.dotkv.wire.UnaryReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +54,10 @@ public abstract sealed class PendingCall {
 
     public static Single<Requests.Apply, Long> apply(Requests.Apply request) {
         return new Single<>(Single.APPLY, request, request.deadlineNanos());
+    }
+
+    public static Single<PaxosCall, PaxosReply> paxos(PaxosCall request) {
+        return new Single<>(Single.PAXOS, request, request.deadlineNanos());
     }
 
     final long deadlineNanos() {
@@ -111,7 +118,7 @@ public abstract sealed class PendingCall {
             case ASSIGNED -> assigned(reply);
             case REFUSAL -> refuse(StorageAnswerCodec.decode(reply.getRefusal()));
             case LOST -> unknown(reply.getLost().getDetail());
-            case ROW, DURABLE, ANSWER_NOT_SET -> done(reply);
+            case ROW, PAXOS, DURABLE, ANSWER_NOT_SET -> done(reply);
         }
     }
 
@@ -151,6 +158,11 @@ public abstract sealed class PendingCall {
                 Reply.AnswerCase.DURABLE,
                 reply -> StorageRequestCodec.placement(reply.getDurable().getPlacement()));
 
+        private static final Kind<PaxosCall, PaxosReply> PAXOS = new Kind<>(
+                (call, request, now) -> call.setPaxos(PaxosCodec.encode(request, now)),
+                Reply.AnswerCase.PAXOS,
+                reply -> PaxosCodec.decode(reply.getPaxos()));
+
         private final Kind<Q, T> kind;
         private final Q request;
         private final CompletableFuture<Outcome<T>> answer;
@@ -183,12 +195,14 @@ public abstract sealed class PendingCall {
 
         @Override
         boolean mayMove() {
-            return true;
+            // The refusal of a second copy would hide that the first was proposed.
+            return super.mayMove() || !(request instanceof PaxosCall call && call.step() instanceof PaxosCall.Propose);
         }
 
         @Override
+        @Nullable
         PendingCall moved() {
-            return new Single<>(this);
+            return mayMove() ? new Single<>(this) : null;
         }
 
         @Override

@@ -32,6 +32,7 @@ import java.util.Optional;
  * 12                        events whose names are to be found out
  * 13                        placement number under which the replica was made, and the newest that it knows
  * 14                        how far a full answer to a pull was applied
+ * 15 time, key              mark of a row in which something is due then
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
@@ -52,6 +53,7 @@ public final class EngineKeys {
     private static final byte UNNAMED = 12;
     private static final byte PLACEMENT = 13;
     private static final byte RESUME = 14;
+    private static final byte DUE = 15;
     private static final byte FIRST_OF_STORAGE = (byte) 0xf0;
     private static final int LOG_BYTES = HEADER + 16;
 
@@ -192,6 +194,17 @@ public final class EngineKeys {
 
     public byte[] resume() {
         return place(RESUME, 0).array();
+    }
+
+    /** Where a row is marked in which something is due at this wall time. */
+    byte[] due(long millis, Bytes key) {
+        return place(DUE, 8 + key.length()).putLong(millis).put(key.array()).array();
+    }
+
+    static ExpiryIndex.Mark markOf(byte[] engineKey) {
+        return new ExpiryIndex.Mark(
+                ByteBuffer.wrap(engineKey).getLong(HEADER),
+                new Key(Bytes.wrap(Arrays.copyOfRange(engineKey, HEADER + 8, engineKey.length))));
     }
 
     private byte[] named(byte kind, int generation, WriteId name) {

@@ -127,7 +127,7 @@ public final class RangeDigests {
         try {
             Row row = PartitionStore.decode(key, encoded);
             if (row.context().isEmpty()) {
-                hash(key, row);
+                hash(key, row.liveAt(request.liveAtMillis()));
             } else {
                 unsettled++;
             }
@@ -161,7 +161,7 @@ public final class RangeDigests {
         return HASH.newHasher()
                 .putInt(leaf.path().length())
                 .putBytes(leaf.path().array())
-                .putLong(leaf.time().packed())
+                .putLong(leaf.time().packed() ^ leaf.expiresMillis())
                 .putBytes(leaf.payload().array())
                 .hash()
                 .asBytes();

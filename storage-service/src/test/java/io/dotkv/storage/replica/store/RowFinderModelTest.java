@@ -77,13 +77,15 @@ class RowFinderModelTest {
 
     private static List<Key> expected(List<Key> keys, Bytes after, Bytes prefix, ScanRange range) {
         int sign = range.isReverse() ? -1 : 1;
-        return (range.isReverse() ? keys.reversed() : keys).stream()
-                .filter(key -> key.bytes().startsWith(prefix))
-                .filter(key -> !key.isReserved() || prefix.startsWith(Key.RESERVED))
-                .filter(key -> key.bytes().compareTo(range.start()) >= 0)
-                .filter(key -> range.end().isEmpty() || key.bytes().compareTo(range.end()) < 0)
-                .filter(key -> after.isEmpty() || Integer.signum(key.bytes().compareTo(after)) == sign)
-                .toList();
+        return (range.isReverse() ? keys.reversed() : keys)
+                .stream()
+                        .filter(key -> key.bytes().startsWith(prefix))
+                        .filter(key -> !key.isReserved() || prefix.startsWith(Key.RESERVED))
+                        .filter(key -> key.bytes().compareTo(range.start()) >= 0)
+                        .filter(key -> range.end().isEmpty() || key.bytes().compareTo(range.end()) < 0)
+                        .filter(key ->
+                                after.isEmpty() || Integer.signum(key.bytes().compareTo(after)) == sign)
+                        .toList();
     }
 
     private static List<Key> walk(RowFinder finder, int number, Bytes after, Bytes prefix, ScanRange range) {
@@ -116,7 +118,9 @@ class RowFinderModelTest {
     }
 
     private Bytes maybe() {
-        return random.nextInt(2) == 0 ? Bytes.EMPTY : Bytes.wrap(HEX.parseHex(any(STEMS) + any(LETTERS) + any(LETTERS)));
+        return random.nextInt(2) == 0
+                ? Bytes.EMPTY
+                : Bytes.wrap(HEX.parseHex(any(STEMS) + any(LETTERS) + any(LETTERS)));
     }
 
     private String any(List<String> choices) {

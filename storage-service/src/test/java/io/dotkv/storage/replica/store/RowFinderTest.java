@@ -59,7 +59,9 @@ final class RowFinderTest {
         List<String> found = new ArrayList<>();
         PartitionId id = new PartitionId(partition);
         Bytes begin = Bytes.utf8(prefix);
-        for (Key key = finder.next(id, Bytes.utf8(after), begin, ScanRange.ALL); key != null; key = finder.next(id, key.bytes(), begin, ScanRange.ALL)) {
+        for (Key key = finder.next(id, Bytes.utf8(after), begin, ScanRange.ALL);
+                key != null;
+                key = finder.next(id, key.bytes(), begin, ScanRange.ALL)) {
             found.add(text(key.bytes()));
         }
         return found;

@@ -1,4 +1,4 @@
-package io.dotkv.replication.request;
+package io.dotkv.replication.route;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;

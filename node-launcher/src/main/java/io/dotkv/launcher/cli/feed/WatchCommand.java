@@ -1,0 +1,179 @@
+package io.dotkv.launcher.cli.feed;
+
+import static io.dotkv.launcher.cli.format.UsageException.refuse;
+
+import com.google.protobuf.Timestamp;
+import io.dotkv.launcher.cli.format.Console;
+import io.dotkv.launcher.cli.format.ConsoleCommand;
+import io.dotkv.launcher.cli.format.ExitCode;
+import io.dotkv.launcher.cli.format.FileErrors;
+import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.cli.option.ClientOptions;
+import io.dotkv.launcher.cli.option.InstantConverter;
+import io.dotkv.launcher.cli.option.KeyForm;
+import io.dotkv.launcher.cli.option.OutputOption;
+import io.dotkv.launcher.client.CallFailed;
+import io.dotkv.launcher.client.Client;
+import io.dotkv.proto.feed.v1.CommitRequest;
+import io.dotkv.proto.feed.v1.DeleteGroupRequest;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.Mode;
+import io.dotkv.proto.feed.v1.WatchRequest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv watch}. */
+@Command(
+        name = "watch",
+        description = {
+            "Prints the changes of a key, of a prefix, or of all keys, each at least once.",
+            "By default it prints the present state of each key that changes from now on. It continues through the next "
+                    + "endpoint when a node fails."
+        },
+        footer = "%n--output json prints one object on each line, and --output raw the keys.")
+public final class WatchCommand extends ConsoleCommand {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key. Default: all keys.")
+    private @Nullable String key;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
+    private String prefix = "";
+
+    @Option(names = "--strict", description = "Watch strict keys. Keys with a {tag} change as a group.")
+    private boolean strict;
+
+    @Option(names = "--events", description = "Print every write from the history. Needs --retain on the nodes.")
+    private boolean events;
+
+    @Option(names = "--causal", description = "Like --events, in causal order within each partition.")
+    private boolean causal;
+
+    @Option(names = "--from-beginning", description = "Begin with all present keys, or with the oldest event.")
+    private boolean fromBeginning;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = InstantConverter.class,
+            description = "Like --events, from so long ago or from an instant: 2h, 2030-01-31T12:00:00Z.")
+    private @Nullable Timestamp since;
+
+    @Option(
+            names = "--position",
+            paramLabel = "FILE",
+            description = "Keep the position of what was printed in this file, and continue there if it exists.")
+    private @Nullable Path position;
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description =
+                    "Share the partitions with the other members of this consumer group, and commit what was printed.")
+    private @Nullable String group;
+
+    @Option(names = "--delete-group", description = "Forget the group of --group, and do not watch.")
+    private boolean deleteGroup;
+
+    @Option(names = "--once", description = "End when all changes up to now are printed.")
+    private boolean once;
+
+    @Option(names = "--cloudevents", description = "Print CloudEvents in JSON, one on each line.")
+    private boolean cloudEvents;
+
+    @Mixin
+    private KeyForm writing = new KeyForm();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private String saved = "";
+
+    public WatchCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        refuse(key != null && !prefix.isEmpty(), "give either KEY or --prefix TEXT");
+        refuse(group != null && position != null, "give either --group or --position");
+        refuse(deleteGroup && group == null, "--delete-group needs --group NAME");
+        refuse(
+                options.timeout().toSeconds() < 5,
+                "--timeout is at least 5s for a watch, whose heartbeats can take so long");
+        ChangePrinter printer = new ChangePrinter(console, output.form(), cloudEvents);
+        try (Client client = options.open()) {
+            if (deleteGroup) {
+                client.repeat(
+                        FeedServiceGrpc.getDeleteGroupMethod(),
+                        DeleteGroupRequest.newBuilder().setGroup(group).build());
+                return ExitCode.OK;
+            }
+            new ResumingWatch(console, client, request()).run(response -> {
+                printer.print(response);
+                if (!response.getToken().isEmpty() && !response.getToken().equals(saved)) {
+                    save(client, response.getToken());
+                }
+            });
+        }
+        return ExitCode.OK;
+    }
+
+    private WatchRequest.Builder request() throws IOException {
+        Mode mode = events || since != null ? Mode.EVENTS : Mode.STATES;
+        WatchRequest.Builder request = WatchRequest.newBuilder()
+                .setPrefix(prefix)
+                .setStrict(strict)
+                .setMode(causal ? Mode.CAUSAL_EVENTS : mode)
+                .setFromBeginning(fromBeginning)
+                .setUntilCaughtUp(once);
+        if (key != null) {
+            request.setRawKey(writing.bytes(key));
+        }
+        if (since != null) {
+            request.setSince(since);
+        }
+        if (position != null && Files.exists(position)) {
+            FileErrors.reading(position).ifPresent(why -> refuse(true, "--position: " + why));
+            request.setToken(
+                    Files.readString(position, StandardCharsets.ISO_8859_1).strip());
+        }
+        return group == null ? request : request.setGroup(group);
+    }
+
+    private void save(Client client, String token) {
+        try {
+            if (group != null) {
+                client.repeat(
+                        FeedServiceGrpc.getCommitMethod(),
+                        CommitRequest.newBuilder()
+                                .setGroup(group)
+                                .setToken(token)
+                                .build());
+            } else if (position != null) {
+                Path next = Files.writeString(
+                        Path.of(position + ".new"),
+                        token,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.SYNC);
+                Files.move(next, position, StandardCopyOption.ATOMIC_MOVE);
+            }
+            saved = token;
+        } catch (CallFailed failure) {
+            console.say("the position was not committed, so changes can be repeated: " + failure.sentence());
+        } catch (IOException e) {
+            throw new UsageException("--position: cannot write " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.dotkv.launcher.node;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.cli.option.DurationConverter;
+import io.dotkv.storage.feed.Retention;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Which keys have a history. */
+public final class RetainOption {
+    @Option(
+            names = "--retain",
+            paramLabel = "PREFIX=TIME",
+            split = ",",
+            description = "Keep the history of the keys with this prefix for so long, such as orders/=7d. "
+                    + "A TIME alone is for all keys. Use the same on all nodes. Default: no history.")
+    private List<String> rules = new ArrayList<>();
+
+    Retention retention() {
+        SortedMap<Bytes, Long> millis = new TreeMap<>();
+        for (String rule : rules) {
+            int split = rule.lastIndexOf('=');
+            try {
+                millis.put(
+                        Bytes.utf8(rule.substring(0, Math.max(0, split))),
+                        new DurationConverter()
+                                .convert(rule.substring(split + 1))
+                                .toMillis());
+            } catch (TypeConversionException e) {
+                throw new UsageException("--retain: " + e.getMessage());
+            }
+        }
+        return new Retention(millis);
+    }
+}

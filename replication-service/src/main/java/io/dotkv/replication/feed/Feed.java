@@ -1,0 +1,250 @@
+package io.dotkv.replication.feed;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.paxos.Chosen;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.Refusal;
+import io.dotkv.storage.Requests;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.feed.KeyChange;
+import io.dotkv.storage.strict.Group;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * An open watch. It reads only when its consumer asks for the next answer, so it buffers nothing for a slow one.
+ *
+ * <p>One call of {@link #next} at a time, from any thread. Its steps follow each other on changing threads.
+ */
+public final class Feed implements AutoCloseable {
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MEMBER_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final int PARTITIONS_AT_ONCE = 64;
+    private static final int GROUPS_AT_ONCE = 64;
+    private static final int HEARTBEATS_TO_ASK = 120;
+
+    private final Feeds feeds;
+    private final Watch watch;
+    private final List<PartitionId> partitions;
+    private final FeedProgress progress;
+    private final String member;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private CompletableFuture<Result<FeedBatch>> answer = new CompletableFuture<>();
+    private long heartbeatNanos;
+    private long memberNanos;
+    private boolean isMember;
+    private boolean wasCaughtUp;
+    private int unavailable;
+    private long heartbeats;
+
+    Feed(Feeds feeds, Watch watch, List<PartitionId> partitions, Function<PartitionId, Optional<FeedPosition>> start) {
+        this.feeds = feeds;
+        this.watch = watch;
+        this.partitions = partitions;
+        this.progress = new FeedProgress(watch.filter(), feeds.poller::source);
+        this.member = feeds.keys.newName();
+        this.memberNanos = nowNanos();
+        this.heartbeatNanos = memberNanos + HEARTBEAT_NANOS;
+        progress.follow(watch.start() instanceof Watch.InGroup ? Set.of() : new LinkedHashSet<>(partitions), start);
+    }
+
+    /** The next changes, or a heartbeat after a second or two. After a failure the feed is to be closed. */
+    public CompletionStage<Result<FeedBatch>> next() {
+        CompletableFuture<Result<FeedBatch>> next = new CompletableFuture<>();
+        answer = next;
+        feeds.scheduler.execute(this::step);
+        return next;
+    }
+
+    private void step() {
+        if (closed.get() || feeds.port.admission().isClosed()) {
+            fail(new Failure(
+                    Failure.Reason.STOPPING,
+                    "This node is stopping. Continue the watch at another node, with the last token."));
+        } else if (watch.start() instanceof Watch.InGroup(Bytes name) && nowNanos() - memberNanos >= 0) {
+            renewMembership(name);
+        } else {
+            long seen = feeds.poller.changes();
+            List<FeedProgress.Behind> behind = progress.behind();
+            if (isTokenDue()) {
+                deliver(List.of(), Map.of());
+            } else if (behind.isEmpty()) {
+                feeds.poller.await(seen, this::step);
+            } else {
+                fetch(behind);
+            }
+        }
+    }
+
+    private boolean isTokenDue() {
+        return nowNanos() - heartbeatNanos >= 0 || (!wasCaughtUp && progress.isCaughtUp());
+    }
+
+    /** A member that cannot renew keeps its partitions. Two members then deliver them, which loses nothing. */
+    private void renewMembership(Bytes name) {
+        var _ = feeds.groups()
+                .join(name, member, watch.hash(), nowNanos() + CALL_NANOS)
+                .thenAccept(result -> {
+                    memberNanos = nowNanos() + MEMBER_NANOS;
+                    if (result instanceof Result.Done<ConsumerGroups.Share>(ConsumerGroups.Share share)) {
+                        isMember = true;
+                        progress.follow(
+                                share.of(partitions),
+                                partition ->
+                                        Optional.of(share.committed().getOrDefault(partition, FeedPosition.BEGINNING)));
+                    } else if (!isMember && result instanceof Result.Failed<?> failed) {
+                        fail(failed.failure());
+                        return;
+                    }
+                    feeds.scheduler.execute(this::step);
+                });
+    }
+
+    private void fetch(List<FeedProgress.Behind> behind) {
+        ReplicaClient replica = behind.getFirst().source().replica();
+        SortedMap<PartitionId, FeedProgress.Behind> asked = new TreeMap<>();
+        // A storage answers in the order of partitions, and the one that has waited longest must have its turn.
+        behind.stream()
+                .filter(each -> each.source().replica().equals(replica)
+                        && each.partition().compareTo(behind.getFirst().partition()) >= 0)
+                .limit(PARTITIONS_AT_ONCE)
+                .forEach(each -> asked.put(each.partition(), each));
+        Requests.Changes request =
+                new Requests.Changes(watch.filter(), Maps.transformValues(asked, FeedProgress.Behind::position));
+        ReplicaClient.onEnd(replica.storage().changes(request), outcome -> {
+            if (outcome instanceof Outcome.Done<List<FeedPage>>(List<FeedPage> pages) && !pages.isEmpty()) {
+                fetched(asked, pages);
+            } else if (outcome instanceof Outcome.Refused<?>(Refusal refusal)
+                    && refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE) {
+                fail(new Failure(Failure.Reason.NO_HISTORY, "The history was not read: " + refusal.detail() + "."));
+            } else {
+                feeds.scheduler.execute(
+                        () -> asked.keySet().forEach(partition -> feeds.poller.avoid(partition, replica)));
+                feeds.scheduler.schedule(this::step, RETRY_NANOS);
+            }
+        });
+    }
+
+    private void fetched(Map<PartitionId, FeedProgress.Behind> asked, List<FeedPage> pages) {
+        Map<Key, Group> groups = new ConcurrentHashMap<>();
+        var _ = settle(watch.isStrict() ? pages : List.of(), groups).thenRun(() -> {
+            List<FeedPage> told = new ArrayList<>();
+            boolean isWhole = true;
+            for (FeedPage page : pages) {
+                FeedProgress.Behind from = Objects.requireNonNull(asked.get(page.partition()));
+                boolean isSettled = !watch.isStrict()
+                        || page.changes().stream().allMatch(change -> groups.containsKey(change.key()));
+                isWhole &= isSettled;
+                progress.advance(
+                        from,
+                        isSettled ? page : new FeedPage(page.partition(), false, List.of(), from.position()),
+                        feeds.topology().hasMajority(page.partition()));
+                boolean isResync = page.isResync() || mayRepeatSnapshot(from.position());
+                if (isSettled && (isResync || !page.changes().isEmpty())) {
+                    told.add(new FeedPage(page.partition(), isResync, page.changes(), page.position()));
+                }
+            }
+            if (told.isEmpty()) {
+                feeds.scheduler.schedule(this::step, isWhole ? 0 : RETRY_NANOS);
+            } else {
+                deliver(told, groups);
+            }
+        });
+    }
+
+    /** An earlier watch may have delivered keys after its last token that are deleted by now. */
+    private boolean mayRepeatSnapshot(FeedPosition position) {
+        return watch.filter().mode() == FeedFilter.Mode.STATES
+                && position.equals(FeedPosition.BEGINNING)
+                && !(watch.start() instanceof Watch.FromBeginning);
+    }
+
+    /** A row of strict keys can hold a proposal that is never chosen, so each is read through its proposer. */
+    private CompletableFuture<Void> settle(List<FeedPage> pages, Map<Key, Group> into) {
+        long deadlineNanos = nowNanos() + CALL_NANOS;
+        List<Key> rows = pages.stream()
+                .flatMap(page -> page.changes().stream())
+                .map(KeyChange::key)
+                .toList();
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (List<Key> some : Lists.partition(rows, GROUPS_AT_ONCE)) {
+            all = all.thenCompose(before -> CompletableFuture.allOf(some.stream()
+                    .map(row -> feeds.keys
+                            .settle(row, deadlineNanos)
+                            .thenAccept(result -> {
+                                if (result instanceof Result.Done<Chosen>(Chosen chosen)) {
+                                    into.put(row, chosen.group());
+                                }
+                            })
+                            .toCompletableFuture())
+                    .toArray(CompletableFuture<?>[]::new)));
+        }
+        return all;
+    }
+
+    private void deliver(List<FeedPage> pages, Map<Key, Group> groups) {
+        int behind = progress.behind().size();
+        Optional<String> token = Optional.empty();
+        // An older token does not know of the snapshot that begins here.
+        if (isTokenDue() || heartbeats == 0 || pages.stream().anyMatch(FeedPage::isResync)) {
+            Topology topology = feeds.topology();
+            Predicate<PartitionId> isAvailable =
+                    partition -> feeds.poller.source(partition) != null && topology.hasMajority(partition);
+            heartbeatNanos = nowNanos() + HEARTBEAT_NANOS;
+            wasCaughtUp = progress.isCaughtUp();
+            if (++heartbeats % HEARTBEATS_TO_ASK == 0) {
+                progress.askAgain();
+            }
+            unavailable = (int)
+                    progress.partitions().stream().filter(isAvailable.negate()).count();
+            progress.currentAt(feeds.port.clock().wallMillis(), isAvailable);
+            token = progress.positions().map(positions -> topology.tokens().feed(watch.hash(), positions));
+        }
+        answer.complete(new Result.Done<>(new FeedBatch(pages, groups, token, wasCaughtUp, behind, unavailable)));
+    }
+
+    private void fail(Failure failure) {
+        answer.complete(new Result.Failed<>(failure, false));
+    }
+
+    private long nowNanos() {
+        return feeds.port.clock().monotonicNanos();
+    }
+
+    /** Any thread. */
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            feeds.closed(partitions);
+            if (watch.start() instanceof Watch.InGroup(Bytes name)) {
+                var _ = feeds.groups().leave(name, member, nowNanos() + CALL_NANOS);
+            }
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.dotkv.replication.feed;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.request.RequestPorts;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.TokenCodec;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.feed.KeyChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+
+/** Opens the watches of a node. Any thread. */
+public final class Feeds {
+    /** Each watch can hold an answer of about half a MiB. */
+    private static final int MOST_WATCHES = 512;
+
+    private static final String SUBJECT = "The watch";
+
+    final RequestPorts port;
+    final Scheduler scheduler;
+    final StrictKeys keys;
+    final ClockPoller poller;
+    private final Semaphore room = new Semaphore(MOST_WATCHES);
+
+    public Feeds(RequestPorts port, Scheduler scheduler, StrictKeys keys) {
+        this.port = port;
+        this.scheduler = scheduler;
+        this.keys = keys;
+        this.poller = new ClockPoller(port, scheduler);
+    }
+
+    public ConsumerGroups groups() {
+        return new ConsumerGroups(keys, () -> topology().tokens());
+    }
+
+    /** A feed that is to be closed, or why there is none. */
+    public Result<Feed> open(Watch watch) {
+        Topology topology = port.topology().get();
+        if (topology == null) {
+            return new Result.Failed<>(FailureMessages.noCluster(SUBJECT), false);
+        }
+        Map<PartitionId, FeedPosition> known;
+        try {
+            known = watch.start() instanceof Watch.FromToken(String token)
+                    ? topology.tokens().feed(token, watch.hash())
+                    : Map.of();
+        } catch (TokenCodec.RefusedException e) {
+            return new Result.Failed<>(e.failure(SUBJECT), false);
+        }
+        if (!room.tryAcquire()) {
+            return new Result.Failed<>(FailureMessages.overloaded(SUBJECT, MOST_WATCHES + " watches"), false);
+        }
+        List<PartitionId> partitions = watch.filter().isExact()
+                ? List.of(topology.partitionOf(new Key(watch.filter().prefix())))
+                : IntStream.range(0, topology.partitioning().partitions())
+                        .mapToObj(PartitionId::new)
+                        .toList();
+        scheduler.execute(() -> poller.want(partitions));
+        return new Result.Done<>(new Feed(
+                this,
+                watch,
+                partitions,
+                partition -> watch.start() instanceof Watch.FromNow
+                        ? Optional.empty()
+                        : Optional.of(known.getOrDefault(partition, FeedPosition.BEGINNING))));
+    }
+
+    void closed(List<PartitionId> partitions) {
+        room.release();
+        scheduler.execute(() -> poller.release(partitions));
+    }
+
+    Topology topology() {
+        return Objects.requireNonNull(port.topology().get());
+    }
+
+    /** The state of a key at a wall time: the join of its writes up to then, from the history of one replica. */
+    public CompletionStage<Result<Row>> readAt(Key key, long wallMillis, long deadlineNanos) {
+        Watch history = new Watch(new FeedFilter(FeedFilter.Mode.EVENTS, key.bytes(), true), new Watch.FromBeginning());
+        return Result.then(
+                CompletableFuture.completedFuture(open(history)),
+                feed -> replay(feed, Row.EMPTY, wallMillis, deadlineNanos)
+                        .whenComplete((done, failure) -> feed.close()));
+    }
+
+    private CompletionStage<Result<Row>> replay(Feed feed, Row before, long wallMillis, long deadlineNanos) {
+        return Result.then(feed.next(), batch -> {
+            Row row = batch.pages().stream()
+                    .flatMap(page -> page.changes().stream())
+                    .filter(change -> change.wallMillis() <= wallMillis)
+                    .map(KeyChange::row)
+                    .reduce(before, Row::join);
+            if (!batch.isCaughtUp()) {
+                return deadlineNanos - port.clock().monotonicNanos() > 0
+                        ? replay(feed, row, wallMillis, deadlineNanos)
+                        : Result.refused(FailureMessages.expired("The read of the history"));
+            }
+            return row.isEmpty()
+                    ? Result.refused(
+                            new Failure(
+                                    Failure.Reason.NO_HISTORY,
+                                    "The history has no write of the key up to that time. It was written later, or longer ago than the history is kept."))
+                    : Result.done(row.liveAt(wallMillis));
+        });
+    }
+}

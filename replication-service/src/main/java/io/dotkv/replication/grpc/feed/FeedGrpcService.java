@@ -1,0 +1,108 @@
+package io.dotkv.replication.grpc.feed;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.proto.feed.v1.CommitRequest;
+import io.dotkv.proto.feed.v1.CommitResponse;
+import io.dotkv.proto.feed.v1.DeleteGroupRequest;
+import io.dotkv.proto.feed.v1.DeleteGroupResponse;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.ReadAtRequest;
+import io.dotkv.proto.feed.v1.ReadAtResponse;
+import io.dotkv.proto.feed.v1.WatchRequest;
+import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.replication.feed.Feed;
+import io.dotkv.replication.feed.Feeds;
+import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.codec.ContentCodec;
+import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.replication.grpc.codec.TimeCodec;
+import io.dotkv.replication.paxos.Result;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
+/** Offers change feeds over gRPC. Handlers never block. */
+public final class FeedGrpcService extends FeedServiceGrpc.FeedServiceImplBase {
+    private final Feeds feeds;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final ReplicationGrpcSettings settings;
+
+    public FeedGrpcService(Feeds feeds, Clock clock, Scheduler scheduler, ReplicationGrpcSettings settings) {
+        this.feeds = feeds;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.settings = settings;
+    }
+
+    @Override
+    public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
+        try {
+            WatchCodec codec = WatchCodec.of(request);
+            switch (feeds.open(codec.watch())) {
+                case Result.Done<Feed>(Feed feed) ->
+                    new WatchSession(
+                                    feed,
+                                    batch -> codec.encode(batch, clock.wallMillis()),
+                                    request.getUntilCaughtUp(),
+                                    (ServerCallStreamObserver<WatchResponse>) out,
+                                    scheduler)
+                            .begin();
+                case Result.Failed<Feed> failed -> throw new FailureException(failed.failure());
+            }
+        } catch (FailureException e) {
+            out.onError(StatusProto.toStatusRuntimeException(e.status()));
+        }
+    }
+
+    @Override
+    public void commit(CommitRequest request, StreamObserver<CommitResponse> out) {
+        Rpcs.write(
+                out,
+                "",
+                () -> feeds.groups().commit(group(request.getGroup()), request.getToken(), deadlineNanos()),
+                chosen -> CommitResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> out) {
+        Rpcs.write(
+                out,
+                "",
+                () -> feeds.groups().delete(group(request.getGroup()), deadlineNanos()),
+                chosen -> DeleteGroupResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void readAt(ReadAtRequest request, StreamObserver<ReadAtResponse> out) {
+        Rpcs.read(
+                out,
+                () -> {
+                    RequestCheck check = new RequestCheck("The read of the history");
+                    long millis = TimeCodec.millis("time", request.getTime(), check);
+                    Key key = check.key(
+                            request.hasKey() ? request.getKeyBytes() : null,
+                            request.hasRawKey() ? request.getRawKey() : null);
+                    return feeds.readAt(check.passed(key), millis, deadlineNanos());
+                },
+                row -> ReadAtResponse.newBuilder()
+                        .setContent(ContentCodec.encode(WatchCodec.content(row)))
+                        .build());
+    }
+
+    private static Bytes group(String name) throws FailureException {
+        RequestCheck check = new RequestCheck("The request", true);
+        Bytes group = check.name("group", name);
+        check.passed();
+        return group;
+    }
+
+    private long deadlineNanos() {
+        return Rpcs.deadlineNanos(clock, settings, 0);
+    }
+}

@@ -1,0 +1,157 @@
+package io.dotkv.replication.grpc.strict;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.proto.strict.v1.BatchRequest;
+import io.dotkv.proto.strict.v1.BatchResponse;
+import io.dotkv.proto.strict.v1.DeleteRequest;
+import io.dotkv.proto.strict.v1.DeleteResponse;
+import io.dotkv.proto.strict.v1.ExpireRequest;
+import io.dotkv.proto.strict.v1.ExpireResponse;
+import io.dotkv.proto.strict.v1.GetRequest;
+import io.dotkv.proto.strict.v1.GetResponse;
+import io.dotkv.proto.strict.v1.IncrementRequest;
+import io.dotkv.proto.strict.v1.IncrementResponse;
+import io.dotkv.proto.strict.v1.NextRequest;
+import io.dotkv.proto.strict.v1.NextResponse;
+import io.dotkv.proto.strict.v1.PutRequest;
+import io.dotkv.proto.strict.v1.PutResponse;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.replication.strict.Sequences;
+import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.strict.TransactionId;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Function;
+
+/** Offers strict keys and sequences over gRPC. Handlers never block. */
+public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImplBase {
+    private static final int MAX_NUMBERS = 1_000_000;
+
+    private final StrictKeys keys;
+    private final Sequences sequences;
+    private final Clock clock;
+    private final ReplicationGrpcSettings settings;
+
+    public StrictGrpcService(StrictKeys keys, Clock clock, ReplicationGrpcSettings settings) {
+        this.keys = keys;
+        this.sequences = new Sequences(keys);
+        this.clock = clock;
+        this.settings = settings;
+    }
+
+    @Override
+    public void get(GetRequest request, StreamObserver<GetResponse> out) {
+        RequestCheck check = new RequestCheck("The strict read");
+        Bytes key = check.name("key", request.getKey());
+        Rpcs.read(
+                out,
+                () -> {
+                    check.passed();
+                    return keys.read(KeySpace.KEYS.row(KeySpace.groupOf(key)), deadlineNanos());
+                },
+                chosen -> GetResponse.newBuilder()
+                        .setEntry(TransactionCodec.entry(chosen.group(), key))
+                        .build());
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> out) {
+        write(codec().add(request), request.getRequestId(), out, batch -> {
+            PutResponse.Builder response =
+                    PutResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
+            batch.getCurrentList().forEach(response::setCurrent);
+            return response.build();
+        });
+    }
+
+    @Override
+    public void delete(DeleteRequest request, StreamObserver<DeleteResponse> out) {
+        write(codec().add(request), request.getRequestId(), out, batch -> {
+            DeleteResponse.Builder response =
+                    DeleteResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
+            batch.getCurrentList().forEach(response::setCurrent);
+            return response.build();
+        });
+    }
+
+    @Override
+    public void increment(IncrementRequest request, StreamObserver<IncrementResponse> out) {
+        write(codec().add(request), request.getRequestId(), out, batch -> {
+            IncrementResponse.Builder response =
+                    IncrementResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
+            batch.getCurrentList().forEach(response::setCurrent);
+            batch.getNumbersList().forEach(response::setNumber);
+            return response.build();
+        });
+    }
+
+    @Override
+    public void expire(ExpireRequest request, StreamObserver<ExpireResponse> out) {
+        write(codec().add(request), request.getRequestId(), out, batch -> {
+            ExpireResponse.Builder response =
+                    ExpireResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
+            batch.getCurrentList().forEach(response::setCurrent);
+            return response.build();
+        });
+    }
+
+    @Override
+    public void batch(BatchRequest request, StreamObserver<BatchResponse> out) {
+        write(codec().add(request), request.getRequestId(), out, Function.identity());
+    }
+
+    @Override
+    public void next(NextRequest request, StreamObserver<NextResponse> out) {
+        Rpcs.read(
+                out,
+                () -> {
+                    RequestCheck check = new RequestCheck("The request for numbers");
+                    Bytes name = check.name("name", request.getName());
+                    int count = Math.max(1, check.atMost("count", request.getCount(), MAX_NUMBERS));
+                    int cache = check.atMost("cache", request.getCache(), MAX_NUMBERS);
+                    if (request.getAfter() < 0) {
+                        check.wrong("after", "is above all numbers of a sequence");
+                    }
+                    check.passed();
+                    return sequences.next(name, count, cache, request.getAfter(), deadlineNanos());
+                },
+                block -> NextResponse.newBuilder()
+                        .setFirst(block.first())
+                        .setLast(block.last())
+                        .build());
+    }
+
+    private <T> void write(
+            TransactionCodec codec, String requestId, StreamObserver<T> out, Function<BatchResponse, T> respond) {
+        Rpcs.write(
+                out,
+                requestId,
+                () -> {
+                    Key row = codec.row(requestId);
+                    Transaction transaction = codec.transaction();
+                    return keys.write(
+                            row,
+                            transaction,
+                            requestId.isEmpty() || transaction.isRead()
+                                    ? TransactionId.NONE
+                                    : TransactionId.of(requestId),
+                            deadlineNanos());
+                },
+                chosen -> respond.apply(codec.encode(chosen, requestId)));
+    }
+
+    private TransactionCodec codec() {
+        return new TransactionCodec(Math.min(settings.maxValueBytes(), Group.MAX_BYTES));
+    }
+
+    private long deadlineNanos() {
+        return Rpcs.deadlineNanos(clock, settings, 0);
+    }
+}

@@ -1,0 +1,70 @@
+package io.dotkv.replication.strict;
+
+import com.google.common.primitives.Longs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.paxos.Chosen;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.strict.Transaction;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Leases: strict keys that expire unless they are kept alive. One that has ended never comes back. Any thread. */
+public final class Leases {
+    private final StrictKeys keys;
+
+    /** A lease, with the time for which it was granted. */
+    public record Lease(String id, long ttlMillis) {}
+
+    public Leases(StrictKeys keys) {
+        this.keys = keys;
+    }
+
+    public CompletionStage<Result<Lease>> grant(long ttlMillis, long deadlineNanos) {
+        Lease lease = new Lease(keys.newName(), ttlMillis);
+        Transaction put =
+                Transaction.of(new Transaction.Put(Bytes.EMPTY, Bytes.wrap(Longs.toByteArray(ttlMillis)), ttlMillis));
+        return Result.then(keys.write(row(lease.id), put, deadlineNanos), chosen -> Result.done(lease));
+    }
+
+    /** Begins the time of a lease again. */
+    public CompletionStage<Result<Lease>> keepAlive(String id, long deadlineNanos) {
+        return Result.then(find(id, deadlineNanos), lease -> {
+            if (lease.isEmpty()) {
+                return notFound(id);
+            }
+            Transaction renew = Transaction.of(
+                    new Transaction.Expire(Bytes.EMPTY, lease.get().ttlMillis), new Transaction.Exists(Bytes.EMPTY));
+            return Result.then(
+                    keys.write(row(id), renew, deadlineNanos),
+                    chosen -> chosen.receipt().orElseThrow().isApplied() ? Result.done(lease.get()) : notFound(id));
+        });
+    }
+
+    /** Ends a lease, if it has not ended. */
+    public CompletionStage<Result<Chosen>> revoke(String id, long deadlineNanos) {
+        return keys.write(row(id), Transaction.of(new Transaction.Delete(Bytes.EMPTY)), deadlineNanos);
+    }
+
+    CompletionStage<Result<Optional<Lease>>> find(String id, long deadlineNanos) {
+        return Result.then(
+                keys.read(row(id), deadlineNanos),
+                chosen -> Result.done(chosen.group()
+                        .entry(Bytes.EMPTY)
+                        .map(entry ->
+                                new Lease(id, Longs.fromByteArray(entry.value().array())))));
+    }
+
+    static <T> CompletionStage<Result<T>> notFound(String id) {
+        return Result.refused(new Failure(
+                Failure.Reason.LEASE_NOT_FOUND,
+                "Lease " + id
+                        + " has expired, was revoked, or was never granted. It holds no lock. Grant a new lease."));
+    }
+
+    private static Key row(String id) {
+        return KeySpace.LEASES.row(Bytes.utf8(id));
+    }
+}

@@ -1,0 +1,101 @@
+package io.dotkv.replication.strict;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.replication.paxos.Chosen;
+import io.dotkv.replication.paxos.ProposerRoute;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.paxos.StrictCall;
+import io.dotkv.replication.request.PendingTransaction;
+import io.dotkv.replication.request.RequestPorts;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.strict.TransactionId;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads and changes groups of strict keys. Each call is linearizable, and needs a majority of the group's replicas.
+ *
+ * <p>Any thread. Calls never block, and end by their deadline, in monotonic nanoseconds of this process.
+ */
+public final class StrictKeys {
+    private final RequestPorts port;
+    private final RandomSource random;
+    private final Map<PartitionId, ProposerRoute> routes = new ConcurrentHashMap<>();
+
+    public StrictKeys(RequestPorts port, RandomSource random) {
+        this.port = port;
+        this.random = random;
+    }
+
+    /** The present state of the group in a row. */
+    public CompletionStage<Result<Chosen>> read(Key row, long deadlineNanos) {
+        return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, false, deadlineNanos));
+    }
+
+    /** The same from the proposer. No proposal from before this call is chosen later without a new event. */
+    public CompletionStage<Result<Chosen>> settle(Key row, long deadlineNanos) {
+        return call(new StrictCall(row, Transaction.READ, TransactionId.NONE, true, deadlineNanos));
+    }
+
+    /** Applies a transaction at most once. */
+    public CompletionStage<Result<Chosen>> write(Key row, Transaction transaction, long deadlineNanos) {
+        return write(row, transaction, TransactionId.NONE, deadlineNanos);
+    }
+
+    /** Applies a transaction once for all calls with this id, unless that is {@link TransactionId#NONE}. */
+    public CompletionStage<Result<Chosen>> write(
+            Key row, Transaction transaction, TransactionId id, long deadlineNanos) {
+        // No attempt may outlive the receipt.
+        long nowNanos = port.clock().monotonicNanos();
+        long leftNanos =
+                Math.min(deadlineNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(TransactionId.KEEP_MILLIS) / 3);
+        return call(new StrictCall(row, transaction, id, false, nowNanos + leftNanos));
+    }
+
+    private CompletionStage<Result<Chosen>> call(StrictCall call) {
+        Topology topology = port.topology().get();
+        if (port.admission().isClosed()) {
+            return Result.refused(FailureMessages.stopping(call.subject()));
+        } else if (topology == null) {
+            return Result.refused(FailureMessages.noCluster(call.subject()));
+        } else if (call.deadlineNanos() - port.clock().monotonicNanos() <= 0) {
+            return Result.refused(FailureMessages.expired(call.subject()));
+        } else if (!port.admission().enter(call.transaction().sizeBytes())) {
+            port.counters().shed.increment();
+            return Result.refused(FailureMessages.overloaded(call.subject(), "too many requests"));
+        }
+        PartitionId partition = topology.partitionOf(call.row());
+        ProposerRoute route = route(partition);
+        if (call.transaction().isRead() || !call.id().equals(TransactionId.NONE)) {
+            return new PendingTransaction(call, partition, route, port).start();
+        }
+        StrictCall named = new StrictCall(call.row(), call.transaction(), route.open(), false, call.deadlineNanos());
+        CompletionStage<Result<Chosen>> result = new PendingTransaction(named, partition, route, port).start();
+        var _ = result.whenComplete((answer, cancelled) -> route.close(named.id()));
+        return result;
+    }
+
+    ProposerRoute route(PartitionId partition) {
+        return routes.computeIfAbsent(partition, first -> new ProposerRoute(fork()));
+    }
+
+    private synchronized RandomSource fork() {
+        return random.fork();
+    }
+
+    /** A name that nobody else has: 16 hexadecimal digits. */
+    public String newName() {
+        return HexFormat.of().toHexDigits(fork().nextLong());
+    }
+
+    RequestPorts port() {
+        return port;
+    }
+}

@@ -1,0 +1,60 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.History;
+import io.dotkv.simulation.history.Violation;
+import io.dotkv.simulation.machine.NodeProcess;
+import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.machine.SimulationContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * What further clients use of a run.
+ *
+ * @param client their process
+ */
+public record ClientPorts(
+        SimulationContext world,
+        NodeProcess client,
+        List<SimulatedNode> nodes,
+        RandomSource random,
+        History history,
+        Consumer<Violation> violated) {
+    static final long MILLI = 1_000_000;
+
+    long nowNanos() {
+        return world.time().monotonicNanos();
+    }
+
+    SimulatedNode anyNode() {
+        return nodes.get(random.nextInt(nodes.size()));
+    }
+
+    /** Runs a task after a random pause of up to so many milliseconds. */
+    void within(int millis, Runnable task) {
+        client.in(1 + random.nextInt(1000 * millis) * 1000L, task);
+    }
+
+    /** Calls a random node, with a deadline by its clock. The time in transit counts. Empty without an answer. */
+    <T> void call(
+            String what,
+            long timeoutNanos,
+            BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
+            Consumer<Optional<T>> taker) {
+        SimulatedNode node = anyNode();
+        long deadlineNanos = node.clock().monotonicNanos() + timeoutNanos;
+        var _ = world.network()
+                .call(
+                        client,
+                        node.host().address(),
+                        what,
+                        timeoutNanos + timeoutNanos / 4,
+                        false,
+                        there -> call.apply(node, deadlineNanos))
+                .whenComplete((answer, failure) -> client.in(0, () -> taker.accept(Optional.ofNullable(answer))));
+    }
+}

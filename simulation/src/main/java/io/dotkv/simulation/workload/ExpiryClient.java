@@ -1,0 +1,102 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.Consistency;
+import io.dotkv.replication.ContextToken;
+import io.dotkv.replication.Operation;
+import io.dotkv.replication.ReadResult;
+import io.dotkv.replication.WriteResult;
+import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.history.Violation;
+import io.dotkv.storage.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A client that puts keys with a time to live and reads them, at QUORUM. They are reserved keys, which scans skip. */
+public final class ExpiryClient implements CheckedClients {
+    private final ClientPorts ports;
+    private final List<Written> written = new ArrayList<>();
+    private int count;
+    private boolean isOver;
+
+    private record Written(Key key, long expiresMillis) {}
+
+    public ExpiryClient(ClientPorts ports) {
+        this.ports = ports;
+    }
+
+    @Override
+    public void begin() {
+        ports.within(400, () -> {
+            if (!isOver && (written.isEmpty() || ports.random().nextInt(4) == 0)) {
+                put();
+            } else if (!written.isEmpty()) {
+                get(written.get(ports.random().nextInt(written.size())));
+            }
+        });
+    }
+
+    private void put() {
+        String id = "expiring-" + ++count;
+        Written next = new Written(
+                new Key(Key.RESERVED.concat(Bytes.utf8(id))),
+                ports.world().time().wallMillis() + ports.random().nextInt(30_000));
+        Mutation<ContextToken> put = new Mutation.Replace<>(
+                Optional.of(Bytes.utf8(id)), Optional.empty(), next.expiresMillis, Mutation.Expected.ANYTHING);
+        ports.<WriteResult>call(
+                "put " + id,
+                2_000 * ClientPorts.MILLI,
+                (node, deadlineNanos) -> node.replication()
+                        .write(new Operation.Write(next.key, put, Consistency.QUORUM, id, deadlineNanos)),
+                result -> {
+                    if (result.orElse(null) instanceof WriteResult.Applied applied
+                            && applied.acknowledgedBy().size() > ports.history().losses()) {
+                        written.add(next);
+                    }
+                    begin();
+                });
+    }
+
+    private void get(Written put) {
+        ports.call(
+                "get of an expiring key",
+                2_000 * ClientPorts.MILLI,
+                (node, deadlineNanos) -> node.replication()
+                        .read(new Operation.Read(put.key, Consistency.QUORUM, deadlineNanos))
+                        .thenAccept(result -> {
+                            if (result instanceof ReadResult.Answered answer) {
+                                check(
+                                        put,
+                                        !answer.values().isEmpty(),
+                                        node.clock().wallMillis());
+                            }
+                        }),
+                done -> begin());
+    }
+
+    private void check(Written put, boolean isShown, long wallMillis) {
+        boolean isExpired = wallMillis >= put.expiresMillis;
+        boolean mayBeRemoved =
+                ports.nodes().stream().anyMatch(node -> node.clock().highestWallMillis() > put.expiresMillis + 5_000);
+        if (isShown ? isExpired : !isExpired && !mayBeRemoved) {
+            ports.violated()
+                    .accept(new Violation(
+                            "ValuesExpireOnTime",
+                            "A value is read until it expires, and never afterwards.",
+                            put + (isShown ? " is shown at " : " is missing at ") + wallMillis));
+        }
+    }
+
+    @Override
+    public void end() {
+        isOver = true;
+    }
+
+    @Override
+    public CompletableFuture<?> finish(FinalState rest) {
+        return CompletableFuture.completedFuture(true);
+    }
+}

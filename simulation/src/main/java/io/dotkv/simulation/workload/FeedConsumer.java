@@ -1,0 +1,144 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
+import io.dotkv.replication.feed.Feed;
+import io.dotkv.replication.feed.FeedBatch;
+import io.dotkv.replication.feed.Watch;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.history.Violation;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.feed.KeyChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** A consumer of all keys. Every few seconds it continues at another node, with its last token. */
+public final class FeedConsumer implements CheckedClients {
+    private final ClientPorts ports;
+    private final FeedFilter.Mode mode;
+    private final Map<Key, Row> states = new TreeMap<>();
+    private final Map<PartitionId, DotSet> events = new TreeMap<>();
+    private final Map<PartitionId, DotSet> pasts = new TreeMap<>();
+    private final List<FeedPage> uncommitted = new ArrayList<>();
+    private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
+    private Watch.Start start = new Watch.FromBeginning();
+    private int session;
+    private int firstAtRest = Integer.MAX_VALUE;
+
+    public FeedConsumer(ClientPorts ports, FeedFilter.Mode mode) {
+        this.ports = ports;
+        this.mode = mode;
+    }
+
+    @Override
+    public void begin() {
+        int own = ++session;
+        uncommitted.clear();
+        Watch watch = new Watch(new FeedFilter(mode, Bytes.EMPTY, false), start);
+        ports.call(
+                "watch " + mode,
+                1_000 * ClientPorts.MILLI,
+                (node, deadlineNanos) -> {
+                    if (node.replication().feeds().open(watch) instanceof Result.Done<Feed>(Feed feed)) {
+                        follow(feed, own);
+                    }
+                    return CompletableFuture.completedFuture(true);
+                },
+                opened -> {});
+        ports.within(6_000, this::begin);
+    }
+
+    private void follow(Feed feed, int own) {
+        var _ = feed.next().thenAccept(result -> {
+            if (own != session || !(result instanceof Result.Done<FeedBatch>(FeedBatch batch))) {
+                feed.close();
+                return;
+            }
+            uncommitted.addAll(batch.pages());
+            batch.token().ifPresent(token -> start = new Watch.FromToken(token));
+            // Only a token tells the next node of a delivered write that a disk has lost.
+            if (batch.token().isPresent() || ports.history().losses() == 0) {
+                uncommitted.forEach(this::take);
+                uncommitted.clear();
+            }
+            if (own >= firstAtRest && batch.isCaughtUp() && batch.unavailable() == 0) {
+                caughtUp.complete(true);
+            }
+            follow(feed, own);
+        });
+    }
+
+    private void take(FeedPage page) {
+        ports.world()
+                .trace()
+                .event(
+                        "feed",
+                        mode + " " + page.partition() + (page.isResync() ? " resync " : " ")
+                                + page.changes().size() + " changes to " + page.position());
+        if (page.isResync()) {
+            states.keySet().removeIf(key -> ports.history().partitionOf(key).equals(page.partition()));
+        }
+        for (KeyChange change : page.changes()) {
+            states.put(change.key(), change.row());
+            if (mode != FeedFilter.Mode.STATES) {
+                take(page.partition(), change.dot().orElseThrow(), change.row().context());
+            }
+        }
+    }
+
+    private void take(PartitionId partition, Dot dot, DotSet past) {
+        DotSet before = events.getOrDefault(partition, DotSet.EMPTY);
+        if (!before.contains(dot) && before.highest(dot.actor()) > dot.counter()) {
+            violated(dot + " comes after a later event of its writer");
+        } else if (!before.contains(dot)
+                && mode == FeedFilter.Mode.CAUSAL_EVENTS
+                && pasts.getOrDefault(partition, DotSet.EMPTY).contains(dot)) {
+            violated(dot + " comes after an event that follows from it");
+        }
+        events.put(partition, before.with(dot));
+        pasts.merge(partition, past, DotSet::union);
+    }
+
+    @Override
+    public void end() {}
+
+    @Override
+    public CompletableFuture<?> finish(FinalState rest) {
+        firstAtRest = session + 1;
+        return caughtUp.thenRun(() -> ports.history().allKeys().forEach(key -> check(key, rest)));
+    }
+
+    private void check(Key key, FinalState rest) {
+        PartitionId partition = ports.history().partitionOf(key);
+        if (mode == FeedFilter.Mode.STATES) {
+            DotSet own = states.getOrDefault(key, Row.EMPTY).dots();
+            rest.replicas().stream()
+                    .filter(replica -> replica.partition().equals(partition))
+                    .map(replica -> replica.rows().getOrDefault(key, Row.EMPTY).dots())
+                    .filter(theirs -> !theirs.equals(own))
+                    .forEach(theirs -> violated("it has " + own + " of " + key + ", and a replica " + theirs));
+        } else {
+            ports.history().promised(key).stream()
+                    .flatMap(write -> write.dot().stream())
+                    .filter(dot -> !events.getOrDefault(partition, DotSet.EMPTY).contains(dot))
+                    .forEach(dot -> violated("the acknowledged write " + dot + " of " + key + " was never delivered"));
+        }
+    }
+
+    private void violated(String how) {
+        ports.violated()
+                .accept(new Violation(
+                        "FeedsDeliverEverything",
+                        "A feed delivers every change, in the promised order.",
+                        "with " + mode + " " + how));
+    }
+}

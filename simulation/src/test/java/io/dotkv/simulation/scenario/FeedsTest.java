@@ -1,0 +1,149 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.Consistency;
+import io.dotkv.replication.ContextToken;
+import io.dotkv.replication.Operation;
+import io.dotkv.replication.feed.Feed;
+import io.dotkv.replication.feed.FeedBatch;
+import io.dotkv.replication.feed.Watch;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.storage.Mutation;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.feed.KeyChange;
+import io.dotkv.storage.feed.Retention;
+import io.dotkv.storage.local.StorageSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Consumers that change the node, fall behind, or share a feed. */
+@Tag("simulation")
+class FeedsTest {
+    private static final FeedFilter STATES = new FeedFilter(FeedFilter.Mode.STATES, Bytes.EMPTY, false);
+    private static final FeedFilter EVENTS = new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false);
+
+    private final StorageSettings usual = Setup.of(3).storage();
+    private final SimulatedCluster c = SimulatedCluster.of(Setup.of(3)
+            .withLateNodes(1)
+            .with(usual.with(usual.replicas().with(new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, 600_000L)))))));
+    private final ScriptedNode n1 = c.node("n1");
+    private String token = "";
+    private int resyncs;
+
+    private Feed open(String node, FeedFilter filter, Watch.Start start) {
+        return ((Result.Done<Feed>) c.node(node).replication().feeds().open(new Watch(filter, start))).value();
+    }
+
+    /** The changes up to the next token that is caught up. */
+    private List<KeyChange> drain(Feed feed) {
+        List<KeyChange> changes = new ArrayList<>();
+        FeedBatch batch;
+        do {
+            batch = c.done(feed.next());
+            for (FeedPage page : batch.pages()) {
+                resyncs += page.isResync() ? 1 : 0;
+                changes.addAll(page.changes());
+            }
+        } while (!batch.isCaughtUp() || batch.behind() > 0 || batch.token().isEmpty());
+        token = batch.token().get();
+        return changes;
+    }
+
+    private List<KeyChange> resume(String node, FeedFilter filter) {
+        c.pass(SECOND);
+        try (Feed feed = open(node, filter, token.isEmpty() ? new Watch.FromNow() : new Watch.FromToken(token))) {
+            return drain(feed);
+        }
+    }
+
+    /** Scenario 28. */
+    @Test
+    void aConsumerChangesTheNodeAfterEveryEventWhileReplicasAreReplacedAndLogsPruned() {
+        assertThat(resume("n1", EVENTS)).isEmpty();
+        for (int step = 0; step < 8; step++) {
+            Optional<Dot> dot = n1.put("k", "v" + step).dot();
+            if (step == 2) {
+                c.node("n4").start();
+            } else if (step == 5) {
+                n1.restart(disk -> {});
+            }
+            c.pass(60 * SECOND);
+            assertThat(resume("n" + (1 + step % 4), EVENTS))
+                    .extracting(KeyChange::dot)
+                    .containsExactly(dot);
+        }
+        assertThat(resyncs).isZero();
+    }
+
+    @Test
+    void aPrunedLogCausesAResyncOfItsPartitionAndARestartAloneDoesNot() {
+        n1.put("k", "old");
+        resume("n2", STATES);
+        n1.restart(disk -> {});
+        c.pass(60 * SECOND);
+        n1.put("k", "new");
+        c.pass(120 * SECOND);
+        String before = token;
+        assertThat(resume("n2", STATES)).hasSize(1);
+        assertThat(resyncs).as("where the log is held").isZero();
+        token = before;
+        assertThat(resume("n3", STATES)).hasSize(1);
+        assertThat(resyncs).isOne();
+    }
+
+    @Test
+    void aConsumerIsToldWhenItsHistoryHasExpired() {
+        resume("n1", EVENTS);
+        n1.put("k", "v");
+        c.pass(700 * SECOND);
+        assertThat(n1.rows(Key.RESERVED)).isEmpty();
+        assertThat(resume("n2", EVENTS)).isEmpty();
+        assertThat(resyncs).isOne();
+    }
+
+    @Test
+    void anExpiryIsAnEventOfTheHistory() {
+        resume("n1", EVENTS);
+        Mutation<ContextToken> put = new Mutation.Replace<>(
+                Optional.of(Bytes.EMPTY),
+                Optional.empty(),
+                n1.machine().clock().wallMillis() + 1_000,
+                Mutation.Expected.ANYTHING);
+        c.await(n1.replication()
+                .write(new Operation.Write(Key.of("k"), put, Consistency.ALL, "id", n1.deadlineNanos())));
+        c.pass(60 * SECOND);
+        assertThat(resume("n2", EVENTS)).extracting(KeyChange::isExpiry).startsWith(false, true);
+    }
+
+    @Test
+    void membersShareThePartitionsAndOneTakesOverAtTheCommittedPosition() {
+        Watch.InGroup group = new Watch.InGroup(Bytes.utf8("g"));
+        Feed first = open("n1", EVENTS, group);
+        Feed second = open("n2", EVENTS, group);
+        Stream.of(first, second, first, first, first).forEach(this::drain);
+        IntStream.range(0, 20).forEach(key -> n1.put("k" + key, "v"));
+        int ofFirst = drain(first).size();
+        assertThat(drain(second)).hasSize(20 - ofFirst).hasSizeBetween(1, 19);
+        c.done(n1.replication().feeds().groups().commit(group.name(), token, n1.deadlineNanos()));
+        c.node("n2").kill();
+        IntStream.range(0, 20).forEach(key -> n1.put("k" + key, "w"));
+        assertThat(IntStream.range(0, 25).map(each -> drain(first).size()).sum())
+                .isEqualTo(20);
+    }
+}

@@ -1,0 +1,201 @@
+package io.dotkv.simulation.workload;
+
+import static io.dotkv.simulation.workload.WorkloadFaults.instead;
+import static io.dotkv.simulation.workload.WorkloadFaults.pages;
+import static io.dotkv.simulation.workload.WorkloadFaults.promises;
+import static io.dotkv.simulation.workload.WorkloadFaults.proposals;
+import static io.dotkv.simulation.workload.WorkloadFaults.reply;
+import static io.dotkv.simulation.workload.WorkloadFaults.with;
+import static java.util.function.UnaryOperator.identity;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Row;
+import io.dotkv.simulation.Run;
+import io.dotkv.simulation.RunOptions;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PartitionBallot;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
+import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.strict.TransactionId;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The checks of strict keys, feeds and expiry can fail: each finds the faults that are planted for it. */
+@Tag("simulation")
+class PlantedWorkloadFaultsTest {
+    private static final int SEEDS = 2_000;
+    private static final String STRICT = "StrictKeysAreLinearizable";
+    private static final String FEEDS = "FeedsDeliverEverything";
+    private static final String EXPIRY = "ValuesExpireOnTime";
+
+    /** @param from the search begins at the seed that found it last, which keeps it short */
+    record Planted(String fault, int from, String check, Supplier<FaultHooks> hooks) {
+        @Override
+        public String toString() {
+            return fault;
+        }
+    }
+
+    static Stream<Planted> ofAcceptors() {
+        return Stream.of(
+                new Planted(
+                        "accepts ignore promises",
+                        18,
+                        STRICT,
+                        () -> instead(
+                                PaxosCall.Accept.class,
+                                (real, call, step) -> real.paxos(call)
+                                        .thenApply(outcome ->
+                                                outcome.map(reply -> new PaxosReply.Accepted(call.ballot()))))),
+                new Planted(
+                        "accepts store nothing",
+                        1,
+                        STRICT,
+                        () -> instead(
+                                PaxosCall.Accept.class,
+                                (real, call, step) -> real.paxos(with(
+                                        call, call.ballot(), new PaxosCall.Accept(Row.EMPTY, step.deletedVersion()))))),
+                new Planted(
+                        "accepts are not waited for",
+                        4,
+                        STRICT,
+                        () -> instead(PaxosCall.Accept.class, (real, call, step) -> {
+                            var _ = real.paxos(call);
+                            return reply(new PaxosReply.Accepted(call.ballot()));
+                        })),
+                new Planted(
+                        "prepares promise nothing",
+                        62,
+                        STRICT,
+                        () -> instead(
+                                PaxosCall.Prepare.class,
+                                (real, call, step) -> real.paxos(with(
+                                                call,
+                                                call.ballot().equals(PartitionBallot.NONE)
+                                                        ? PartitionBallot.NONE
+                                                        : PartitionBallot.floor(1),
+                                                step))
+                                        .thenApply(outcome -> outcome.map(PaxosReply.Promised.class::cast)
+                                                .map(p -> new PaxosReply.Promised(
+                                                        p.ballot().max(call.ballot()),
+                                                        p.row(),
+                                                        p.clock(),
+                                                        p.deletedVersion()))))),
+                new Planted(
+                        "promises have no rows",
+                        18,
+                        STRICT,
+                        () -> promises((call, p) -> call.ballot().equals(PartitionBallot.NONE)
+                                ? p
+                                : new PaxosReply.Promised(p.ballot(), Row.EMPTY, p.clock(), p.deletedVersion()))),
+                new Planted(
+                        "promises have no clocks",
+                        411,
+                        STRICT,
+                        () -> promises((call, p) ->
+                                new PaxosReply.Promised(p.ballot(), p.row(), DotSet.EMPTY, p.deletedVersion()))),
+                new Planted("one replica is read", 1, STRICT, WorkloadFaults::oneReplicaIsRead));
+    }
+
+    static Stream<Planted> ofProposers() {
+        return Stream.of(
+                new Planted(
+                        "one promise is enough",
+                        11,
+                        STRICT,
+                        () -> proposals(
+                                identity(),
+                                identity(),
+                                all -> all.stream().limit(1).toList())),
+                new Planted(
+                        "receipts are not kept",
+                        2,
+                        STRICT,
+                        () -> proposals(
+                                identity(),
+                                id -> new TransactionId(id.client(), id.sequence(), id.firstOpen(), 1),
+                                identity())),
+                new Planted(
+                        "conditions are ignored",
+                        1,
+                        STRICT,
+                        () -> proposals(all -> new Transaction(List.of(), all.changes()), identity(), identity())),
+                new Planted(
+                        "half of a batch is applied",
+                        1,
+                        STRICT,
+                        () -> proposals(
+                                all -> new Transaction(
+                                        all.conditions(),
+                                        all.changes().stream().limit(1).toList()),
+                                identity(),
+                                identity())));
+    }
+
+    static Stream<Planted> ofFeedsAndExpiry() {
+        return Stream.of(
+                new Planted(
+                        "deletes are not delivered",
+                        2,
+                        FEEDS,
+                        () -> pages(page -> new FeedPage(
+                                page.partition(),
+                                page.isResync(),
+                                page.changes().stream()
+                                        .filter(change -> change.wallMillis() != 0
+                                                || !change.row().leaves().isEmpty())
+                                        .toList(),
+                                page.position()))),
+                new Planted(
+                        "a resync is not said",
+                        132,
+                        FEEDS,
+                        () -> pages(page -> new FeedPage(page.partition(), false, page.changes(), page.position()))),
+                new Planted(
+                        "events are skipped",
+                        3,
+                        FEEDS,
+                        () -> pages(page -> new FeedPage(
+                                page.partition(),
+                                page.isResync(),
+                                page.changes().stream()
+                                        .filter(change -> change.wallMillis() % 50 != 1)
+                                        .toList(),
+                                page.position()))),
+                new Planted(
+                        "events are reordered",
+                        1,
+                        FEEDS,
+                        () -> pages(page -> new FeedPage(
+                                page.partition(),
+                                page.isResync(),
+                                page.changes().reversed(),
+                                page.position()))),
+                new Planted("causal order is ignored", 1, FEEDS, WorkloadFaults::causalOrderIsIgnored),
+                new Planted("values expire late", 1, EXPIRY, () -> WorkloadFaults.expiryIsShifted(5_000)),
+                new Planted("values expire early", 1, EXPIRY, () -> WorkloadFaults.expiryIsShifted(-5_000)));
+    }
+
+    @ParameterizedTest
+    @MethodSource({"ofAcceptors", "ofProposers", "ofFeedsAndExpiry"})
+    void everyPlantedFaultIsFound(Planted planted) {
+        RunOptions options = RunOptions.defaults()
+                .withNodes(3)
+                .with(planted.check.equals(STRICT) ? RunOptions.Workload.STRICT : RunOptions.Workload.FEEDS);
+        OptionalInt found = IntStream.range(planted.from, planted.from + SEEDS)
+                .filter(seed -> Run.of(seed, options.withFittings(planted.hooks.get())).violations().stream()
+                        .anyMatch(violation -> violation.invariant().equals(planted.check)))
+                .findFirst();
+        System.out.println("Planted: " + planted + "; found by " + planted.check + " at seed " + found.orElse(0));
+        assertThat(found).isPresent();
+    }
+}

@@ -1,0 +1,206 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Retirements;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.Requests;
+import io.dotkv.storage.Storage;
+import io.dotkv.storage.assignment.Assignment;
+import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.strict.PartitionBallot;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
+import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.strict.TransactionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/** What can be planted in the calls for strict keys, feeds and expiry. */
+public final class WorkloadFaults {
+    private WorkloadFaults() {}
+
+    /** What a storage does in place of a step. */
+    interface Instead<S> {
+        CompletionStage<Outcome<PaxosReply>> call(Storage real, PaxosCall call, S step);
+    }
+
+    static FaultHooks inCalls(UnaryOperator<Storage> fault) {
+        return new FaultHooks() {
+            @Override
+            public Storage client(NodeId caller, NodeId node, Storage storage) {
+                return fault.apply(storage);
+            }
+        };
+    }
+
+    static <S extends PaxosCall.Step> FaultHooks instead(Class<S> kind, Instead<S> instead) {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
+                return kind.isInstance(call.step())
+                        ? instead.call(real, call, kind.cast(call.step()))
+                        : real.paxos(call);
+            }
+        });
+    }
+
+    static PaxosCall with(PaxosCall call, PartitionBallot ballot, PaxosCall.Step step) {
+        return new PaxosCall(call.placement(), call.key(), ballot, step, call.deadlineNanos());
+    }
+
+    static CompletionStage<Outcome<PaxosReply>> reply(PaxosReply reply) {
+        return CompletableFuture.completedFuture(Outcome.done(reply));
+    }
+
+    /** Changes the answers to prepares. */
+    static FaultHooks promises(BiFunction<PaxosCall, PaxosReply.Promised, PaxosReply> change) {
+        return instead(
+                PaxosCall.Prepare.class,
+                (real, call, step) -> real.paxos(call)
+                        .thenApply(outcome -> outcome.map(reply -> change.apply(call, (PaxosReply.Promised) reply))));
+    }
+
+    /** Changes what proposers get. */
+    static FaultHooks proposals(
+            UnaryOperator<Transaction> transaction,
+            UnaryOperator<TransactionId> id,
+            UnaryOperator<List<PaxosReply.Promised>> promises) {
+        return instead(
+                PaxosCall.Propose.class,
+                (real, call, step) -> real.paxos(with(
+                        call,
+                        call.ballot(),
+                        new PaxosCall.Propose(
+                                step.epoch(),
+                                step.partitionPlacement(),
+                                transaction.apply(step.transaction()),
+                                id.apply(step.id()),
+                                promises.apply(step.promises())))));
+    }
+
+    /** Changes the pages of feeds. */
+    static FaultHooks pages(UnaryOperator<FeedPage> change) {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+                return real.changes(request)
+                        .thenApply(outcome ->
+                                outcome.map(pages -> pages.stream().map(change).toList()));
+            }
+        });
+    }
+
+    static FaultHooks causalOrderIsIgnored() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+                return real.changes(
+                        request.filter().mode() == FeedFilter.Mode.STATES
+                                ? request
+                                : new Requests.Changes(
+                                        new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false),
+                                        request.positions()));
+            }
+        });
+    }
+
+    /** Replicas that get a value from another keep it so much longer. */
+    static FaultHooks expiryIsShifted(long millis) {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+                long expiry = request.delta().leaves().stream()
+                        .mapToLong(Leaf::expiresMillis)
+                        .sum();
+                return real.apply(new Requests.Apply(
+                        request.placement(),
+                        request.delta().expiringAt(expiry == 0 ? 0 : expiry + millis),
+                        request.requestId(),
+                        request.deadlineNanos()));
+            }
+        });
+    }
+
+    /** A read takes the row of the first replica that answers for the rows of all. */
+    static FaultHooks oneReplicaIsRead() {
+        Map<Long, PaxosReply> first = new TreeMap<>();
+        return promises((call, promise) -> call.ballot().equals(PartitionBallot.NONE)
+                ? first.computeIfAbsent(call.deadlineNanos(), request -> promise)
+                : promise);
+    }
+
+    /** A restart forgets all promises. */
+    public static FaultHooks bootsHaveNoFloor() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            private boolean hasBoot;
+
+            @Override
+            public CompletionStage<Outcome<AssignmentAck>> assume(Assignment a) {
+                Retirements told = hasBoot ? a.retirements() : a.retirements().at(0);
+                hasBoot = a.boot() > 0;
+                return real.assume(new Assignment(
+                        a.clusterId(),
+                        a.node(),
+                        a.nodeNumber(),
+                        a.boot(),
+                        a.formerLife(),
+                        a.placement(),
+                        a.partitions(),
+                        a.held(),
+                        a.handedOver(),
+                        told));
+            }
+        });
+    }
+
+    /** A replica that has lost its disk votes again while proposals that it had confirmed are still on their way. */
+    public static FaultHooks donorsKeepTheirBallots() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
+                return real.clocks(partitions)
+                        .thenApply(outcome -> outcome.map(clocks -> clocks.stream()
+                                .map(c -> new PartitionClock(
+                                        c.partition(),
+                                        c.clock(),
+                                        c.replica(),
+                                        c.voting(),
+                                        c.promises(),
+                                        c.unnamed(),
+                                        c.placement(),
+                                        c.resume(),
+                                        0))
+                                .toList()));
+            }
+        });
+    }
+
+    /** Rows are removed although only a majority has told its events. */
+    public static FaultHooks aMajorityIsDrained() {
+        return instead(
+                PaxosCall.Drain.class,
+                (real, call, step) -> reply(new PaxosReply.Drained(call.ballot(), DotSet.EMPTY, 1)));
+    }
+
+    /** Acceptors do not remember the versions of groups whose rows go. */
+    public static FaultHooks deletedVersionsAreForgotten() {
+        return instead(
+                PaxosCall.Accept.class,
+                (real, call, step) -> real.paxos(with(call, call.ballot(), new PaxosCall.Accept(step.row(), 0))));
+    }
+}

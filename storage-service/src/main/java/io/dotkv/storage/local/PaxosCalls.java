@@ -1,0 +1,158 @@
+package io.dotkv.storage.local;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.Refusal;
+import io.dotkv.storage.Requests;
+import io.dotkv.storage.replica.GroupProposer;
+import io.dotkv.storage.replica.Quarantine;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.ReplicaView;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.strict.BallotPromise;
+import io.dotkv.storage.strict.PartitionBallot;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Handles the calls of the protocol for strict keys. Any thread; never blocks. */
+final class PaxosCalls {
+    private static final int DUE_AT_ONCE = 64;
+
+    private final Function<Requests.Read, CompletionStage<Outcome<Row>>> reads;
+    private final Quarantine quarantine;
+    private final ReleasedReplicas released;
+
+    PaxosCalls(
+            Function<Requests.Read, CompletionStage<Outcome<Row>>> reads,
+            Quarantine quarantine,
+            ReleasedReplicas released) {
+        this.reads = reads;
+        this.quarantine = quarantine;
+        this.released = released;
+    }
+
+    static List<Key> dueGroups(StorageState state) {
+        List<Key> due = new ArrayList<>();
+        state.held().forEach(replica -> replica.expiry().takeDueGroups(due, DUE_AT_ONCE - due.size()));
+        return due;
+    }
+
+    CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
+        Actor own = state.actor();
+        // The boot gives the floor for the promises of earlier processes.
+        if (own == null) {
+            return CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()));
+        }
+        return switch (state.find(call.key(), call.placement(), !(call.step() instanceof PaxosCall.Accept))) {
+            case StorageState.Found found -> call(found, own, call);
+            case StorageState.NotTaken(Refusal refusal) -> {
+                boolean isDrained = call.step() instanceof PaxosCall.Drain
+                        && refusal.reason() == Refusal.Reason.NOT_A_REPLICA
+                        && state.placement() == call.placement()
+                        && !released.contains(state.partitionOf(call.key()));
+                yield CompletableFuture.completedFuture(
+                        isDrained
+                                ? Outcome.done(new PaxosReply.Drained(PartitionBallot.NONE, DotSet.EMPTY, own.boot()))
+                                : Outcome.refused(refusal));
+            }
+        };
+    }
+
+    private CompletionStage<Outcome<PaxosReply>> call(StorageState.Found found, Actor own, PaxosCall call) {
+        GroupProposer proposer = found.replica().proposer();
+        Clock clock = found.shard().clock();
+        proposer.promise().raise(call.ballot());
+        return switch (call.step()) {
+            case PaxosCall.Prepare _ -> prepare(found, call);
+            case PaxosCall.Accept step -> accept(found, own, call, step);
+            case PaxosCall.Propose step ->
+                submit(found, own, call, () -> Outcome.done(proposer.propose(own, clock, call, step)));
+            case PaxosCall.Remove step ->
+                submit(found, own, call, () -> Outcome.done(proposer.remove(own, clock, call, step)));
+            case PaxosCall.Drain _ ->
+                submit(
+                        found,
+                        own,
+                        call,
+                        () -> Outcome.done(
+                                new PaxosReply.Drained(proposer.promise().ballot(), proposer.events(), own.boot())));
+        };
+    }
+
+    private CompletionStage<Outcome<PaxosReply>> prepare(StorageState.Found found, PaxosCall call) {
+        BallotPromise promise = found.replica().proposer().promise();
+        return reads.apply(new Requests.Read(call.placement(), call.key(), call.deadlineNanos()))
+                .thenApply(read -> {
+                    ReplicaView now = found.replica().reading();
+                    if (!now.voting() || call.placement() < now.placement()) {
+                        return Outcome.refused(found.state().stale(call.placement(), now.placement()));
+                    }
+                    DotSet clock = call.ballot().equals(PartitionBallot.NONE) ? DotSet.EMPTY : now.clock();
+                    return read.map(
+                            row -> new PaxosReply.Promised(promise.ballot(), row, clock, promise.deletedVersion()));
+                });
+    }
+
+    private CompletionStage<Outcome<PaxosReply>> accept(
+            StorageState.Found found, Actor own, PaxosCall call, PaxosCall.Accept step) {
+        BallotPromise promise = found.replica().proposer().promise();
+        promise.deleted(step.deletedVersion());
+        Row row = step.row();
+
+        Delta delta = new Delta(call.key(), row.leaves(), row.context(), List.of());
+        Requests.Apply apply = new Requests.Apply(call.placement(), delta, "", call.deadlineNanos());
+        return submit(found, own, call, () -> row.isEmpty() ? Outcome.done(0L) : ReplicaWrites.apply(found, apply))
+                .thenApply(durable -> durable.map(done -> {
+                    PartitionBallot promised = promise.ballot();
+                    return promised.equals(call.ballot())
+                            ? new PaxosReply.Accepted(promised)
+                            : new PaxosReply.Rejected(promised);
+                }));
+    }
+
+    private interface Work<T> {
+        Outcome<T> run() throws DamagedRowException, MalformedException, ImpossibleChangeException;
+    }
+
+    private <T> CompletionStage<Outcome<T>> submit(StorageState.Found found, Actor own, PaxosCall call, Work<T> work) {
+        ShardCall<T> task = ShardCall.changing(
+                        found, call.sizeBytes(), () -> run(found, own, call, work), quarantine::note)
+                .answeringEarly(call.step() instanceof PaxosCall.Propose);
+        found.shard().submitWrite(task);
+        return task.answer();
+    }
+
+    private static <T> Outcome<T> run(StorageState.Found found, Actor own, PaxosCall call, Work<T> work)
+            throws DamagedRowException {
+        StorageState state = found.state();
+        Replica replica = found.replica();
+        if (found.shard().isExpired(call.deadlineNanos())) {
+            return Outcome.refused(state.expired());
+        } else if (replica.isAbandoned()) {
+            return Outcome.refused(state.notHeld(replica.partition()));
+        } else if (call.placement() < replica.placement()) {
+            return Outcome.refused(state.stale(call.placement(), replica.placement()));
+        } else if (replica.maintenance().isRetired(own)) {
+            return Outcome.refused(state.superseded(own));
+        }
+        try {
+            return work.run();
+        } catch (MalformedException e) {
+            return Outcome.refused(state.damaged(e));
+        } catch (ImpossibleChangeException e) {
+            return Outcome.refused(state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, String.valueOf(e.getMessage())));
+        }
+    }
+}

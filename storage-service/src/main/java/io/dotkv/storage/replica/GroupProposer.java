@@ -1,0 +1,149 @@
+package io.dotkv.storage.replica;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.MultiValueRegister;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.strict.BallotPromise;
+import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.strict.PartitionBallot;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
+import io.dotkv.storage.strict.Proposal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proposer of a replica for the strict keys of its partition. It applies transactions to its own rows, one after
+ * the other, and does not wait until one is chosen: each proposal contains those before it.
+ *
+ * <p>Its ballot is prepared once for all keys. When the replica has every event that a majority had at its promise, it
+ * has all that was chosen. Until then each call brings the rows of that majority, as in plain CASPaxos.
+ *
+ * <p>Source: Rystsov, <i>CASPaxos: Replicated State Machines without logs</i>, 2018.
+ *
+ * <p>One thread, the shard's.
+ */
+public final class GroupProposer {
+    /** Groups that are created in an epoch begin at so many versions times the epoch. */
+    private static final long VERSIONS_OF_EPOCH = 1_000_000_000L;
+
+    private final RowWriter rows;
+    private final BallotPromise promise = new BallotPromise();
+    private PartitionBallot ballot = PartitionBallot.NONE;
+
+    /** What a majority had when it promised the ballot; null before that. */
+    private @Nullable DotSet prepared;
+
+    GroupProposer(RowWriter rows) {
+        this.rows = rows;
+    }
+
+    /** What the replica has promised as an acceptor. Any thread. */
+    public BallotPromise promise() {
+        return promise;
+    }
+
+    /** All events of the replica, with those that are staged. */
+    public DotSet events() {
+        return rows.clock();
+    }
+
+    /** Stages a proposal, unless the newest one is of this ballot and stays as it is. */
+    public PaxosReply propose(Actor own, Clock clock, PaxosCall call, PaxosCall.Propose step)
+            throws DamagedRowException, MalformedException, ImpossibleChangeException {
+        Row stored = rows.row(call.key());
+        List<Row> known = new ArrayList<>(List.of(stored.fill(rows.clock())));
+        step.promises().forEach(each -> known.add(each.row()));
+        Optional<Proposal> newest = Proposal.newest(known);
+        newest.ifPresent(proposal -> promise.raise(proposal.ballot()));
+        if (!takeBallot(own, call.ballot(), step)) {
+            return new PaxosReply.Rejected(promise.ballot());
+        } else if (!isPrepared(call.ballot(), step.promises())) {
+            return new PaxosReply.Unprepared(ballot);
+        } else if (newest.isEmpty() && step.transaction().isRead()) {
+            return new PaxosReply.Proposed(ballot, Row.EMPTY, 0);
+        }
+        long wallMillis = clock.wallMillis();
+        long nowMillis = monotonicMillis(clock);
+        Group before = newest.isPresent()
+                ? newest.get().groupAt(own, wallMillis, nowMillis)
+                : Group.empty(Math.max(ballot.epoch() * VERSIONS_OF_EPOCH, promise.deletedVersion()));
+        Group after = step.transaction().isRead() ? before : before.apply(step.transaction(), step.id());
+        if (stored.leaves().size() == 1 && newest.isPresent() && isOwn(newest.get(), after.version())) {
+            rows.staging().holds(stored);
+            return new PaxosReply.Proposed(
+                    ballot, known.getFirst(), nowMillis - newest.get().monotonicMillis());
+        }
+        Proposal next = new Proposal(ballot, rows.next(own), wallMillis, nowMillis, after);
+        Delta delta = MultiValueRegister.replaceSeen(
+                call.key(), next.dot(), HybridTime.ofMillis(wallMillis), next.encode(), known.getFirst());
+        rows.join(delta, stored);
+        return new PaxosReply.Proposed(ballot, new Row(delta.leaves(), delta.context()), 0);
+    }
+
+    private boolean isOwn(Proposal proposal, long version) {
+        return proposal.ballot().equals(ballot) && proposal.group().version() == version;
+    }
+
+    /** Keeps the ballot or takes a higher one. False if the caller has to learn of a newer epoch or proposer first. */
+    private boolean takeBallot(Actor own, PartitionBallot known, PaxosCall.Propose step) {
+        PartitionBallot promised = promise.ballot();
+        if (ballot.node() != 0 && ballot.equals(promised) && ballot.placement() == step.partitionPlacement()) {
+            return true;
+        }
+        boolean isOfOther = promised.node() != 0 && promised.node() != own.node();
+        if (promised.epoch() > step.epoch() || (isOfOther && promised.isAbove(known))) {
+            return false;
+        }
+        long round = promised.epoch() == step.epoch() ? promised.round() + 1 : 1;
+        ballot = new PartitionBallot(step.epoch(), round, own.node(), step.partitionPlacement());
+        prepared = null;
+        return promise.raise(ballot).equals(ballot);
+    }
+
+    private boolean isPrepared(PartitionBallot promised, List<PaxosReply.Promised> promises) {
+        if (prepared != null && rows.clock().containsAll(prepared)) {
+            prepared = DotSet.EMPTY;
+            return true;
+        } else if (promises.isEmpty() || !promised.equals(ballot)) {
+            return false;
+        }
+        promises.forEach(each -> promise.deleted(each.deletedVersion()));
+        prepared = promises.stream().map(PaxosReply.Promised::clock).reduce(DotSet.EMPTY, DotSet::union);
+        return true;
+    }
+
+    /** Stages an ordinary delete of the row of an empty group. It covers all proposals that could appear later. */
+    public PaxosReply remove(Actor own, Clock clock, PaxosCall call, PaxosCall.Remove step)
+            throws DamagedRowException, MalformedException {
+        Row stored = rows.row(call.key());
+        boolean isEmpty = Proposal.newest(List.of(stored))
+                .filter(newest -> isOwn(newest, step.version())
+                        && newest.group().entries().isEmpty())
+                .filter(newest -> newest.groupAt(own, clock.wallMillis(), monotonicMillis(clock))
+                        .isEmpty())
+                .isPresent();
+        if (!isEmpty
+                || !ballot.equals(call.ballot())
+                || !rows.clock().containsAll(step.drained())
+                || step.version() >= (ballot.epoch() + 1) * VERSIONS_OF_EPOCH) {
+            return new PaxosReply.Rejected(promise.ballot());
+        }
+        promise.deleted(step.version());
+        rows.rewrite(own, call.key(), stored, List.of());
+        return new PaxosReply.Accepted(ballot);
+    }
+
+    private static long monotonicMillis(Clock clock) {
+        return Math.floorDiv(clock.monotonicNanos(), 1_000_000L);
+    }
+}

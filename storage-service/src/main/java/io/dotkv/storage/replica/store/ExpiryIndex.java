@@ -1,0 +1,110 @@
+package io.dotkv.storage.replica.store;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.engine.View;
+import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.strict.Proposal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The rows of a replica in the order in which something in them expires. Each such row has a mark at that time or is
+ * overdue with a later one. A row that was overwritten unread leaves a mark behind, which goes when it is due.
+ *
+ * <p>One thread.
+ */
+public final class ExpiryIndex {
+    /** A leaf stays so long after its expiry, for nodes whose clocks are behind. */
+    public static final long GRACE_MILLIS = 10_000;
+
+    private final EngineKeys keys;
+    private final View view;
+    private Engine.Batch staged = new Engine.Batch();
+
+    /** No mark is before this one. Starting here skips the marks that the engine has not yet compacted away. */
+    private byte[] first;
+
+    /** A row to look at from this wall time on. */
+    public record Mark(long millis, Key key) {}
+
+    public ExpiryIndex(EngineKeys keys, View view) {
+        this.keys = keys;
+        this.view = view;
+        this.first = keys.due(0, Bytes.EMPTY);
+    }
+
+    /** When something in a row is due first; 0 for never. */
+    public static long dueMillis(Key key, Row row) {
+        long earliest = 0;
+        for (Leaf leaf : row.leaves()) {
+            long due = leaf.expiresMillis() == 0 ? 0 : leaf.expiresMillis() + GRACE_MILLIS;
+            due = KeySpace.isGroup(key) ? Proposal.dueMillis(leaf.payload()) : due;
+            earliest = due > 0 && (earliest == 0 || due < earliest) ? due : earliest;
+        }
+        return earliest;
+    }
+
+    /** Stages that the mark of a row moves; 0 stands for no mark. */
+    public void move(Key key, long fromMillis, long toMillis) {
+        if (fromMillis != toMillis && fromMillis != 0) {
+            staged.delete(keys.due(fromMillis, key.bytes()));
+        }
+        if (fromMillis != toMillis && toMillis != 0) {
+            byte[] mark = keys.due(toMillis, key.bytes());
+            staged.put(mark, new byte[0]);
+            first = Arrays.compareUnsigned(mark, first) < 0 ? mark : first;
+        }
+    }
+
+    /** The first marks up to a time. The caller moves each of them. */
+    public List<Mark> take(long upToMillis, int limit) {
+        if (!staged.isEmpty() || Arrays.compareUnsigned(first, keys.due(upToMillis + 1, Bytes.EMPTY)) >= 0) {
+            return List.of();
+        }
+        List<Mark> due = new ArrayList<>();
+        try (Cursor marks = view.scan(first, end())) {
+            while (marks.next()) {
+                Mark mark = EngineKeys.markOf(marks.key());
+                if (mark.millis > upToMillis || due.size() >= limit) {
+                    first = marks.key();
+                    return due;
+                }
+                due.add(mark);
+            }
+        }
+        first = end();
+        return due;
+    }
+
+    /** The caller has not got to this mark and those behind it. */
+    public void putBack(Mark mark) {
+        byte[] place = keys.due(mark.millis, mark.key.bytes());
+        first = Arrays.compareUnsigned(place, first) < 0 ? place : first;
+    }
+
+    /** Whether it is known to have no marks. */
+    public boolean isEmpty() {
+        return staged.isEmpty() && Arrays.equals(first, end());
+    }
+
+    private byte[] end() {
+        return keys.due(Long.MAX_VALUE, Bytes.EMPTY);
+    }
+
+    public boolean isChanged() {
+        return !staged.isEmpty();
+    }
+
+    public void addTo(Engine.Batch batch) {
+        if (isChanged()) {
+            staged.applyTo(batch);
+            staged = new Engine.Batch();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.dotkv.storage.replica.watch;
+
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.Refusal;
+import io.dotkv.storage.Requests;
+import io.dotkv.storage.engine.DamagedDataException;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.replica.Quarantine;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the calls of change feeds. It reads the disk, so it runs on a reader. */
+public final class FeedReads {
+    private FeedReads() {}
+
+    public static Outcome<List<FeedPage>> read(
+            Function<PartitionId, @Nullable Replica> replicas,
+            Engine engine,
+            Quarantine quarantine,
+            Requests.Changes request,
+            long wallMillis) {
+        List<FeedPage> pages = new ArrayList<>();
+        FeedBudget budget = new FeedBudget();
+        FeedFilter filter = request.filter();
+        for (Map.Entry<PartitionId, FeedPosition> each : request.positions().entrySet()) {
+            Replica replica = replicas.apply(each.getKey());
+            if (replica == null || !replica.reading().voting() || budget.isSpent()) {
+                continue;
+            }
+            boolean isStates = filter.mode() == FeedFilter.Mode.STATES;
+            if (!isStates && replica.settings().history().shortest(filter) == 0) {
+                return Outcome.refused(new Refusal(
+                        Refusal.Reason.CHANGE_IMPOSSIBLE,
+                        0,
+                        "not all of these keys have a history; start all nodes with --retain PREFIX=TIME"));
+            }
+            try {
+                FeedPage page = isStates
+                        ? new StateReader(replica, engine, filter, budget).read(each.getValue())
+                        : new HistoryReader(replica, engine, filter, budget).read(each.getValue(), wallMillis);
+                if (!replica.knowsNothing()) {
+                    pages.add(page);
+                }
+            } catch (DamagedRowException e) {
+                quarantine.note(e.key());
+                return Outcome.refused(new Refusal(Refusal.Reason.DAMAGED, 0, String.valueOf(e.getMessage())));
+            } catch (MalformedException | DamagedDataException e) {
+                return Outcome.refused(new Refusal(Refusal.Reason.DAMAGED, 0, String.valueOf(e.getMessage())));
+            }
+        }
+        return Outcome.done(pages);
+    }
+}

@@ -1,0 +1,131 @@
+package io.dotkv.storage.replica.watch;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.engine.View;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.feed.HistoryRecord;
+import io.dotkv.storage.feed.KeyChange;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.store.PartitionStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads one page of the event stream. It merges the records of all writers by time. Of each writer it reads only as far
+ * as the replica has its events without a gap.
+ */
+final class HistoryReader {
+    private final Replica replica;
+    private final View view;
+    private final PartitionStore store;
+    private final FeedFilter filter;
+    private final FeedBudget budget;
+    private final DotSet base;
+    private final boolean hasGaps;
+    private final List<Head> heads = new ArrayList<>();
+
+    /** The next record of a writer. */
+    private record Head(Dot dot, HistoryRecord record) {}
+
+    HistoryReader(Replica replica, View view, FeedFilter filter, FeedBudget budget) {
+        this.replica = replica;
+        this.view = view;
+        this.store = new PartitionStore(replica.partition());
+        this.filter = filter;
+        this.budget = budget;
+        DotSet clock = replica.reading().clock();
+        this.base = clock.base();
+        this.hasGaps = !base.equals(clock);
+    }
+
+    /** Called once. */
+    FeedPage read(FeedPosition from, long wallMillis) throws DamagedRowException, MalformedException {
+        long keptMillis = wallMillis - replica.settings().history().shortest(filter);
+        boolean isResync = from.currentMillis() != 0
+                && !from.seen().containsAll(base)
+                && from.currentMillis() < keptMillis - ExpiryIndex.GRACE_MILLIS / 2;
+        long currentMillis = Math.max(from.currentMillis(), keptMillis);
+        List<KeyChange> changes = new ArrayList<>();
+        DotSet seen = from.seen();
+        try (Cursor records = store.rows(view, Bytes.EMPTY, HistoryRecord.prefix(replica.partition()))) {
+            findHeads(records, seen);
+            for (Optional<Head> next = next(); next.isPresent() && !budget.isSpent(); next = next()) {
+                Dot dot = next.get().dot;
+                KeyChange change = next.get().record.change();
+                heads.removeIf(head -> head.dot.equals(dot));
+                budget.spend(change.sizeBytes());
+                if (filter.matches(change.key())) {
+                    changes.add(change);
+                }
+                seen = seen.union(DotSet.upTo(dot.actor(), dot.counter()));
+                addHead(records, dot.actor(), dot.counter());
+            }
+        }
+        long oldestMillis = heads.stream()
+                .mapToLong(head -> head.record.change().wallMillis())
+                .min()
+                .orElse(hasGaps ? 0 : wallMillis);
+        FeedPosition position =
+                FeedPosition.after(heads.isEmpty() ? seen.union(base) : seen, Math.max(currentMillis, oldestMillis));
+        return new FeedPage(replica.partition(), isResync, changes, position);
+    }
+
+    private void findHeads(Cursor records, DotSet seen) throws DamagedRowException, MalformedException {
+        boolean found = records.next();
+        while (found) {
+            Actor actor = HistoryRecord.dotOf(EngineKeys.keyOf(records.key())).actor();
+            if (seen.floorOf(actor.node()) <= actor.boot()) {
+                addHead(records, actor, seen.highest(actor));
+            }
+            found = records.seek(place(actor, Long.MAX_VALUE));
+        }
+    }
+
+    private void addHead(Cursor records, Actor actor, long after) throws DamagedRowException, MalformedException {
+        for (boolean found = records.seek(place(actor, after + 1)); found; found = records.next()) {
+            Key key = EngineKeys.keyOf(records.key());
+            Dot dot = HistoryRecord.dotOf(key);
+            if (!dot.actor().equals(actor) || !base.contains(dot)) {
+                return;
+            }
+            List<Leaf> leaves = PartitionStore.decode(key, records.value()).leaves();
+            if (!leaves.isEmpty()) {
+                heads.add(new Head(dot, HistoryRecord.decode(leaves.getFirst())));
+                return;
+            }
+        }
+    }
+
+    private byte[] place(Actor actor, long counter) {
+        return store.keys().row(HistoryRecord.key(replica.partition(), actor, counter));
+    }
+
+    private Optional<Head> next() {
+        return heads.stream()
+                .filter(head -> filter.mode() == FeedFilter.Mode.EVENTS || hasItsPast(head))
+                .min(Comparator.comparingLong(head -> head.record.change().wallMillis()));
+    }
+
+    /** Whether all records of the writes before it are here, and none of them is still to be delivered. */
+    private boolean hasItsPast(Head head) {
+        DotSet past = head.record.past();
+        return base.containsAll(past)
+                && heads.stream()
+                        .noneMatch(other -> !other.dot.equals(head.dot)
+                                && (past.contains(other.dot) || past.highest(other.dot.actor()) > other.dot.counter()));
+    }
+}

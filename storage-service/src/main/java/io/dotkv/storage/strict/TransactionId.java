@@ -1,0 +1,36 @@
+package io.dotkv.storage.strict;
+
+import com.google.common.hash.Hashing;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Identifies a transaction for retries.
+ *
+ * <p>Source: Lee et al., <i>Implementing Linearizability at Large Scale and Low Latency</i> (RIFL), SOSP 2015.
+ *
+ * @param client a hash of the client's name
+ * @param sequence counts the client's transactions
+ * @param firstOpen the client waits for no transaction before this one: their receipts can go
+ * @param keepMillis how long the receipt is kept at least
+ */
+public record TransactionId(long client, long sequence, long firstOpen, long keepMillis) {
+    /** A retry can begin for a minute, and then take a third of this. */
+    public static final long KEEP_MILLIS = 90_000;
+
+    /** For reads. */
+    public static final TransactionId NONE = new TransactionId(0, 0, 0, 0);
+
+    private static final Pattern COUNTED = Pattern.compile("(.*#)(\\d{1,18})");
+
+    /** The id for a client's text. The form {@code NAME#NUMBER} ends the requests of that name with lower numbers. */
+    public static TransactionId of(String text) {
+        Matcher counted = COUNTED.matcher(text);
+        boolean isCounted = counted.matches();
+        long sequence = isCounted ? Long.parseLong(counted.group(2)) : 0;
+        long client = Hashing.murmur3_128()
+                .hashUnencodedChars(isCounted ? counted.group(1) : text)
+                .asLong();
+        return new TransactionId(client, sequence, sequence, KEEP_MILLIS);
+    }
+}
