@@ -78,12 +78,12 @@ record MoveProgress(String node, int partitions, long copied, long total, long m
         return millis == 0 ? 0 : copied * SECOND / millis;
     }
 
-    /** A progress bar with the numbers. */
     /** Without a rate. */
     MoveProgress paused() {
         return new MoveProgress(node, partitions, copied, total, 0);
     }
 
+    /** A progress bar with the numbers. */
     String line(int nameWidth) {
         int full = BAR_WIDTH * percent() / 100;
         String left = bytesPerSecond() < 1 || partitions == 0
