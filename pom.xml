@@ -42,6 +42,8 @@
     <guava.version>33.8.0-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
+    <bouncycastle.version>1.86</bouncycastle.version>
+    <nimbus.version>10.11</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <gson.version>2.14.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -145,6 +147,16 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -33,6 +33,12 @@ import io.dotkv.launcher.cli.move.ClusterPlanCommand;
 import io.dotkv.launcher.cli.move.ClusterRebalanceCommand;
 import io.dotkv.launcher.cli.move.ClusterReplicasCommand;
 import io.dotkv.launcher.cli.move.ClusterSetCommand;
+import io.dotkv.launcher.cli.security.CertCommand;
+import io.dotkv.launcher.cli.security.JoinTokenCommand;
+import io.dotkv.launcher.cli.security.RoleCommand;
+import io.dotkv.launcher.cli.security.SecurityCommand;
+import io.dotkv.launcher.cli.security.TokenCommand;
+import io.dotkv.launcher.cli.security.UserCommand;
 import io.dotkv.launcher.cli.strict.LeaseCommand;
 import io.dotkv.launcher.cli.strict.LockCommand;
 import io.dotkv.launcher.cli.strict.NextCommand;
@@ -119,6 +125,11 @@ public final class Dotkv implements Runnable {
                 .addSubcommand(new LockCommand(console))
                 .addSubcommand(new LeaseCommand(console))
                 .addSubcommand(cluster(console))
+                .addSubcommand(CertCommand.of(console))
+                .addSubcommand(SecurityCommand.of(console))
+                .addSubcommand(UserCommand.of(console))
+                .addSubcommand(RoleCommand.of(console))
+                .addSubcommand(TokenCommand.of(console))
                 .addSubcommand(new LoadCommand(console))
                 .addSubcommand(new DumpCommand(console))
                 .addSubcommand(new ScrubCommand(console))
@@ -151,6 +162,7 @@ public final class Dotkv implements Runnable {
                 .addSubcommand(new ClusterRebalanceCommand(console))
                 .addSubcommand(new ClusterReplicasCommand(console))
                 .addSubcommand(new ClusterSetCommand(console))
+                .addSubcommand(new JoinTokenCommand(console))
                 .addSubcommand(new ClusterRemoveCommand(console))
                 .addSubcommand(new ClusterLeaveCommand(console))
                 .addSubcommand(new ClusterRecoverCommand(console));

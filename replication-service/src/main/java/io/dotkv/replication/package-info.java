@@ -25,7 +25,7 @@
  *       {@link io.dotkv.replication.grpc.ReplicationGrpcSettings}, {@link io.dotkv.replication.grpc.GrpcPullPrompt},
  *       and what clients need to read answers: {@link io.dotkv.replication.grpc.CoordinatorHeader},
  *       {@link io.dotkv.replication.grpc.LayoutHeader},
- *       {@link io.dotkv.replication.grpc.PossibleAge}, {@link io.dotkv.replication.grpc.codec.ContentCodec} and
+ *       {@link io.dotkv.replication.grpc.PossibleAge}, {@link io.dotkv.replication.grpc.PipelineCheck}, {@link io.dotkv.replication.grpc.codec.ContentCodec} and
  *       {@link io.dotkv.replication.grpc.codec.RequestIds}
  * <li><b>Strict keys.</b> {@link io.dotkv.replication.strict.StrictKeys}, {@link io.dotkv.replication.paxos.Result},
  *   {@link io.dotkv.replication.paxos.Chosen}, served by {@link io.dotkv.replication.grpc.strict.StrictGrpcService},

@@ -376,6 +376,7 @@ public final class MoveFaults {
                 new NumberedLayout(layout.version(), layout.replicas(), placements),
                 state.acceptors(),
                 state.retirements(),
-                state.moves()));
+                state.moves(),
+                state.access()));
     }
 }

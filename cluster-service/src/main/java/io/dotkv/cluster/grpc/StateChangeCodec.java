@@ -1,14 +1,18 @@
 package io.dotkv.cluster.grpc;
 
+import com.google.protobuf.ByteString;
 import io.dotkv.cluster.ClusterPeer.Proposal;
 import io.dotkv.cluster.register.state.AcceptorChange;
 import io.dotkv.cluster.register.state.AcceptorId;
+import io.dotkv.cluster.register.state.AccessChange;
+import io.dotkv.cluster.register.state.AccessRecord;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.cluster.register.state.MemberChange;
 import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.cluster.register.state.RetirementChange;
 import io.dotkv.cluster.register.state.StateChange;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -46,6 +50,10 @@ final class StateChangeCodec {
             case AcceptorChange change -> encode(change, request);
             case RetirementChange change -> encode(change, request);
             case LayoutChange change -> LayoutChangeCodec.encode(change, request);
+            case AccessChange(AccessRecord wanted) ->
+                request.getSetAccessBuilder()
+                        .setRevision(wanted.revision())
+                        .setPolicy(ByteString.copyFrom(wanted.policy().array()));
             case StateChange.Nothing _ -> request.setNothing(Nothing.getDefaultInstance());
         }
         return request.build();
@@ -161,6 +169,10 @@ final class StateChangeCodec {
             case SET_WANTED_REPLICAS -> LayoutChangeCodec.decode(request.getSetWantedReplicas());
             case SET_MOVES -> LayoutChangeCodec.decode(request.getSetMoves());
             case SET_FALLBACK -> decode(request.getSetFallback());
+            case SET_ACCESS ->
+                new AccessChange(new AccessRecord(
+                        request.getSetAccess().getRevision(),
+                        Bytes.wrap(request.getSetAccess().getPolicy().toByteArray())));
             case NOTHING -> new StateChange.Nothing();
             case OPEN_RETIREMENT -> decode(request.getOpenRetirement());
             case ABORT_RETIREMENT -> decode(request.getAbortRetirement(), RetirementChange.Abort::new);

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.bench;
 
 import io.dotkv.launcher.client.Channels;
+import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.Route;
 import io.dotkv.proto.replication.v1.PipelineRequest;
@@ -29,7 +30,7 @@ final class Bench implements AutoCloseable {
     private static final Duration ALL_KEYS_AT_MOST = Duration.ofMinutes(30);
 
     private final BenchSettings settings;
-    private final Channels channels = new Channels();
+    private final Channels channels;
     private final List<Route> routes;
     private final BitSet written = new BitSet();
     private @Nullable ClosedLoop running;
@@ -37,7 +38,8 @@ final class Bench implements AutoCloseable {
     private boolean isCutShort;
 
     /** A load on these nodes, which get the operations in turn. */
-    Bench(BenchSettings settings, List<Endpoint> endpoints) {
+    Bench(BenchSettings settings, List<Endpoint> endpoints, Credentials credentials) {
+        this.channels = new Channels(credentials);
         this.settings = settings;
         this.routes = endpoints.stream()
                 .map(endpoint -> settings.path().to(endpoint, channels))

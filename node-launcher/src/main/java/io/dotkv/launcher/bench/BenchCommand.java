@@ -9,6 +9,7 @@ import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.option.DurationConverter;
 import io.dotkv.launcher.cli.option.EndpointOption;
 import io.dotkv.launcher.cli.option.LevelOption;
+import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.client.Route;
 import io.dotkv.launcher.output.Interruption;
 import java.io.IOException;
@@ -169,7 +170,8 @@ public final class BenchCommand extends ConsoleCommand {
             return ExitCode.INTERNAL;
         }
         CountDownLatch shown = new CountDownLatch(1);
-        try (Bench bench = new Bench(settings(), endpoint.all());
+        try (Bench bench = new Bench(
+                        settings(), endpoint.all(), endpoint.credentials().read());
                 Interruption interruption = Interruption.showing(() -> interrupt(bench, shown))) {
             int exitCode = run(bench, program);
             return interruption.begun() ? ExitCode.INTERRUPTED : exitCode;
@@ -264,7 +266,7 @@ public final class BenchCommand extends ConsoleCommand {
     private BenchResult runFloor(Program program, Bench real) throws IOException, InterruptedException {
         console.say("the same load on the floor nodes.");
         try (FloorCluster cluster = FloorCluster.start(program, valueBytes);
-                Bench bench = new Bench(settings(), cluster.endpoints())) {
+                Bench bench = new Bench(settings(), cluster.endpoints(), Credentials.NONE)) {
             real.cutShortWith(bench);
             return bench.run(SEED, cluster.pids(), progress());
         }

@@ -29,8 +29,10 @@ public final class Child {
     /** Starts a process, whose log goes on after those of earlier ones. */
     public static Child start(String name, Path log, List<String> command) throws IOException {
         long logStart = Files.exists(log) ? Files.size(log) : 0;
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // Credentials for another cluster.
+        builder.environment().keySet().removeAll(List.of("DOTKV_CERTS", "DOTKV_TOKEN"));
+        Process process = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         return new Child(name, log, logStart, process);

@@ -2,6 +2,7 @@ package io.dotkv.launcher.child;
 
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.client.Endpoint;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -18,7 +19,7 @@ public final class Readiness {
 
     /** Whether the node at the endpoint says that it serves, now. */
     public static boolean serves(Endpoint endpoint) {
-        try (Client client = new Client(List.of(endpoint), ANSWER)) {
+        try (Client client = new Client(List.of(endpoint), ANSWER, Credentials.NONE)) {
             return client.read(HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance())
                             .getStatus()
                     == ServingStatus.SERVING;

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.client;
 
+import com.google.common.base.Throwables;
 import com.google.rpc.ErrorInfo;
 import io.dotkv.proto.replication.v1.Failure;
 import io.dotkv.proto.replication.v1.Outcome;
@@ -9,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /**
  * A failed call with its endpoint, status, reason and, for a write, its outcome. Immutable.
@@ -115,6 +118,10 @@ public final class CallFailed extends Exception {
                 if (sent) {
                     yield "the connection to " + endpoint + " broke before it answered.";
                 }
+                if (cause != null && Throwables.getCausalChain(cause).stream().anyMatch(CallFailed::isOfTls)) {
+                    yield "the TLS handshake with " + endpoint + " failed: " + rootMessage(cause)
+                            + ". Does the node run with --certs, from the same CA, for this host name?";
+                }
                 String why = cause == null ? "no connection" : rootMessage(cause);
                 yield why.contains("refused")
                         ? "nothing listens at " + endpoint + "; is the node running?"
@@ -125,6 +132,11 @@ public final class CallFailed extends Exception {
             case UNIMPLEMENTED -> endpoint + " does not serve this rpc; is it a DotKV node with all layers?";
             default -> endpoint + " answered " + status.getCode() + ": " + said(endpoint, status);
         };
+    }
+
+    private static boolean isOfTls(Throwable cause) {
+        return cause instanceof SSLException
+                || Stream.of(cause.getSuppressed()).anyMatch(SSLException.class::isInstance);
     }
 
     private static String rootMessage(Throwable thrown) {

@@ -43,13 +43,23 @@ public final class Channels implements AutoCloseable {
 
     private final Map<Endpoint, ManagedChannel> open = new LinkedHashMap<>();
     private final EventLoopGroup loop;
+    private final Credentials credentials;
 
     public Channels() {
-        // What they warn of, such as a name that nobody knows, is said in a sentence where the call fails.
-        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-        GRPC.setLevel(Level.SEVERE);
+        this(Credentials.NONE);
+    }
+
+    public Channels(Credentials credentials) {
+        this.credentials = credentials;
+        quietLogs();
         loop = new MultiThreadIoEventLoopGroup(
                 1, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */
+    static void quietLogs() {
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        GRPC.setLevel(Level.SEVERE);
     }
 
     /** The connection to an endpoint; made at its first call. */
@@ -63,8 +73,8 @@ public final class Channels implements AutoCloseable {
     }
 
     private ManagedChannel connect(Endpoint endpoint) {
-        return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                .usePlaintext()
+        return credentials
+                .applyTo(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .directExecutor()
                 .eventLoopGroup(loop)
                 .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)

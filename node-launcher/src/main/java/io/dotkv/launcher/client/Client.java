@@ -29,17 +29,18 @@ public final class Client implements AutoCloseable {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Channels channels = new Channels();
+    private final Channels channels;
     private final List<Endpoint> endpoints;
     private final Duration timeout;
 
     /** A client of a cluster; the timeout holds for each call with all its tries. */
-    public Client(List<Endpoint> endpoints, Duration timeout) {
+    public Client(List<Endpoint> endpoints, Duration timeout, Credentials credentials) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("a client needs an endpoint");
         }
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
+        this.channels = new Channels(credentials);
     }
 
     /** The endpoints, in the order in which they are tried. */

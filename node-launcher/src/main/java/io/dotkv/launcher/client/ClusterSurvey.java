@@ -11,6 +11,7 @@ import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks every endpoint and every member at once for its view of the cluster and the description of its storage.
@@ -40,6 +42,7 @@ public final class ClusterSurvey {
     private final List<Answer> answers = new ArrayList<>();
     private final Map<String, Member> members = new TreeMap<>();
     private List<NodeReport> reports = List.of();
+    private volatile @Nullable CallFailed denied;
 
     public ClusterSurvey(Client client) {
         this.client = client;
@@ -105,12 +108,16 @@ public final class ClusterSurvey {
                 .at;
     }
 
-    /** Looks at every member that any view names, in order of name. */
-    public List<NodeReport> lookAtMembers() {
+    /** Looks at every member that any view names, in order of name. Fails if the caller lacks the role. */
+    public List<NodeReport> lookAtMembers() throws CallFailed {
         views().forEach(view -> view.getMembersList().forEach(member -> members.putIfAbsent(member.getNode(), member)));
         List<Callable<NodeReport>> questions = new ArrayList<>();
         members.values().forEach(member -> questions.add(() -> look(member)));
         reports = all(questions).stream().map(Future::resultNow).toList();
+        CallFailed refusal = denied;
+        if (refusal != null) {
+            throw refusal;
+        }
         return reports;
     }
 
@@ -162,6 +169,9 @@ public final class ClusterSurvey {
                     StorageServiceGrpc.getDescribeMethod(),
                     DescribeRequest.getDefaultInstance()));
         } catch (CallFailed | IllegalArgumentException unanswered) {
+            if (unanswered instanceof CallFailed failure && failure.code() == Status.Code.PERMISSION_DENIED) {
+                denied = failure;
+            }
             return Optional.empty();
         }
     }

@@ -1,11 +1,13 @@
 package io.dotkv.launcher.connection;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import java.net.SocketAddress;
+import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -29,11 +31,14 @@ public final class Connections {
 
     private final int bound;
     private final LongSupplier nanoTime;
-    private final Map<SocketAddress, OpenConnection> open = new ConcurrentHashMap<>();
+    private final Set<OpenConnection> open = ConcurrentHashMap.newKeySet();
+    private final int perAddress;
+    private final Multiset<InetAddress> addresses = ConcurrentHashMultiset.create();
     private long lookAgainNanos;
 
-    /** None yet, and never more than the bound. */
-    public Connections(int bound, LongSupplier nanoTime) {
+    /** None yet, and never more than the bounds. */
+    public Connections(int bound, int perAddress, LongSupplier nanoTime) {
+        this.perAddress = perAddress;
         this.bound = bound;
         this.nanoTime = nanoTime;
         this.lookAgainNanos = nanoTime.getAsLong();
@@ -41,12 +46,19 @@ public final class Connections {
 
     /** Takes a connection, unless there are too many. */
     synchronized Optional<OpenConnection> take(Channel channel) {
-        if (channel.remoteAddress() == null || (open.size() >= bound && !makeRoom())) {
+        if (channel.remoteAddress() == null) {
             return Optional.empty();
         }
         OpenConnection taken = new OpenConnection(channel, nanoTime);
-        open.put(taken.from(), taken);
-        var _ = channel.closeFuture().addListener(_ -> open.remove(taken.from(), taken));
+        if (addresses.count(taken.address()) >= perAddress || (open.size() >= bound && !makeRoom())) {
+            return Optional.empty();
+        }
+        open.add(taken);
+        addresses.add(taken.address());
+        var _ = channel.closeFuture().addListener(_ -> {
+            open.remove(taken);
+            addresses.remove(taken.address());
+        });
         return Optional.of(taken);
     }
 
@@ -56,28 +68,20 @@ public final class Connections {
         if (now - lookAgainNanos < 0) {
             return false;
         }
-        List<OpenConnection> idle = open.values().stream()
+        List<OpenConnection> idle = open.stream()
                 .filter(connection -> connection.idleNanos(now) >= IDLE_NANOS)
                 .sorted(Comparator.comparingLong((OpenConnection connection) -> connection.idleNanos(now))
                         .reversed())
                 .limit(1 + bound / CLOSED_AT_ONCE)
                 .toList();
         for (OpenConnection connection : idle) {
-            open.remove(connection.from());
+            open.remove(connection);
             connection.leave();
         }
         if (idle.isEmpty()) {
             lookAgainNanos = now + PAUSE_NANOS;
         }
         return !idle.isEmpty();
-    }
-
-    /** Notes that another node calls from this address. */
-    void peerAt(SocketAddress address) {
-        OpenConnection connection = open.get(address);
-        if (connection != null) {
-            connection.isOfPeer();
-        }
     }
 
     int count() {

@@ -11,21 +11,25 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the protocol of a connection by its first bytes. The preface of HTTP/2 goes on to the server; HTTP/1 gets
- * an answer in its own words; everything else is closed. Until that is known, what the server writes is held back, and
- * it sees nothing of strangers.
+ * Identifies the protocol of a connection by its first bytes. A TLS handshake is answered, and then the decrypted bytes
+ * decide. The preface of HTTP/2 goes on to the server; HTTP/1 gets an answer in its own words; everything else is
+ * closed. Until that is known, what the server writes is held back, and it sees nothing of strangers.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -41,15 +45,21 @@ final class FirstBytes extends ChannelDuplexHandler {
             Http2Error.COMPRESSION_ERROR);
     private static final Pattern HTTP_METHOD = Pattern.compile("[A-Z]{1,7}( .*)?", Pattern.DOTALL);
 
+    private final OpenConnection connection;
+    private final Optional<Supplier<SslContext>> tls;
     private final PlainHttp plainHttp;
     private final TurnedAway turnedAway;
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     private final Queue<Object> held = new ArrayDeque<>();
     private ByteBuf seen = Unpooled.EMPTY_BUFFER;
     private boolean decided;
+    private @Nullable SslHandler encryption;
     private @Nullable ScheduledFuture<?> patience;
 
-    FirstBytes(PlainHttp plainHttp, TurnedAway turnedAway) {
+    FirstBytes(
+            OpenConnection connection, Optional<Supplier<SslContext>> tls, PlainHttp plainHttp, TurnedAway turnedAway) {
+        this.connection = connection;
+        this.tls = tls;
         this.plainHttp = plainHttp;
         this.turnedAway = turnedAway;
     }
@@ -64,6 +74,9 @@ final class FirstBytes extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (decided) {
             ReferenceCountUtil.release(message);
+            return;
+        }
+        if (beginsTls(context, (ByteBuf) message)) {
             return;
         }
         seen = seen.isReadable() ? Unpooled.wrappedBuffer(seen, (ByteBuf) message) : (ByteBuf) message;
@@ -86,11 +99,29 @@ final class FirstBytes extends ChannelDuplexHandler {
         }
     }
 
+    private boolean beginsTls(ChannelHandlerContext context, ByteBuf bytes) {
+        if (tls.isEmpty()
+                || encryption != null
+                || seen.isReadable()
+                || !bytes.isReadable()
+                || bytes.getByte(bytes.readerIndex()) != TLS_HANDSHAKE) {
+            return false;
+        }
+        encryption = tls.get().get().newHandler(context.alloc());
+        context.pipeline().addBefore(context.name(), null, encryption);
+        context.pipeline().context(AnonymousThrottle.class).fireChannelRead(bytes);
+        return true;
+    }
+
     private void handOver(ChannelHandlerContext context) {
+        if (encryption != null) {
+            connection.encryptedBy(encryption.engine().getSession());
+        }
         decided = true;
         stopWaiting();
         @Nullable Http2ConnectionHandler http2 = context.pipeline().get(Http2ConnectionHandler.class);
         if (http2 != null) {
+            http2.decoder().frameListener(new FrameLimit(http2.decoder().frameListener(), connection::isTrusted));
             http2.connection().addListener(new Http2ConnectionAdapter() {
                 @Override
                 public void onGoAwaySent(int lastStream, long error, ByteBuf detail) {
@@ -166,6 +197,10 @@ final class FirstBytes extends ChannelDuplexHandler {
     /** A stranger that breaks off is nobody's failure. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (encryption != null && !decided) {
+            decided = true;
+            count(Reason.HANDSHAKE, context);
+        }
         close(context);
     }
 

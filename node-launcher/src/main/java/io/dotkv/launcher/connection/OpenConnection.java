@@ -1,25 +1,43 @@
 package io.dotkv.launcher.connection;
 
+import io.grpc.Attributes;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first handler of an accepted connection. Records how long it has been idle, and whether it belongs to another
- * node.
+ * The first handler of an accepted connection. Records how long it has been idle, and who is at its other end.
  *
  * <p>Threading: the handler runs on the loop of the connection, the rest on any thread.
  */
-final class OpenConnection extends ChannelInboundHandlerAdapter {
+public final class OpenConnection extends ChannelInboundHandlerAdapter {
+    /** The attribute of a call that has its connection. */
+    public static final Attributes.Key<OpenConnection> KEY = Attributes.Key.create("dotkv-connection");
+
+    private static final long GRACE_SECONDS = 5;
+
     private final Channel channel;
     private final SocketAddress from;
     private final LongSupplier nanoTime;
     private volatile long lastReadNanos;
     private volatile boolean peer;
+    private volatile boolean trusted;
+    private volatile boolean encrypted;
+    private volatile @Nullable X509Certificate certificate;
+    private final AtomicBoolean leaving = new AtomicBoolean();
 
     OpenConnection(Channel channel, LongSupplier nanoTime) {
         this.channel = channel;
@@ -28,8 +46,70 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
         this.lastReadNanos = nanoTime.getAsLong();
     }
 
-    SocketAddress from() {
+    public SocketAddress from() {
         return from;
+    }
+
+    InetAddress address() {
+        return from instanceof InetSocketAddress internet ? internet.getAddress() : InetAddress.getLoopbackAddress();
+    }
+
+    /** Notes that it has authenticated, or need not. */
+    public void trust() {
+        if (!trusted) {
+            trusted = true;
+        }
+    }
+
+    boolean isTrusted() {
+        return trusted;
+    }
+
+    /** Notes the result of the TLS handshake. */
+    void encryptedBy(SSLSession session) {
+        encrypted = true;
+        try {
+            certificate = (X509Certificate) session.getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException none) {
+            certificate = null;
+        }
+    }
+
+    public boolean isEncrypted() {
+        return encrypted;
+    }
+
+    /** The certificate of the client, which a trusted authority has signed. */
+    public @Nullable X509Certificate certificate() {
+        return certificate;
+    }
+
+    /** Tells the client to connect anew, and cuts off the calls that do not end within a few seconds. */
+    public void leaveSoon() {
+        if (leaving.compareAndSet(false, true)) {
+            leave();
+            var _ = channel.eventLoop().schedule(this::abort, GRACE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Closes the socket, and drops what was not sent. */
+    public void abort() {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            var _ = first.close();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        context.fireUserEventTriggered(
+                event instanceof ProtocolNegotiationEvent begin
+                        ? InternalProtocolNegotiationEvent.withAttributes(
+                                begin,
+                                InternalProtocolNegotiationEvent.getAttributes(begin).toBuilder()
+                                        .set(KEY, this)
+                                        .build())
+                        : event);
     }
 
     /** Notes that another node calls through it: it is never closed for being idle. */

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 /** Answers HTTP/1 requests: {@code GET /health} with the health of the node, and all others with an explanation. */
 public final class PlainHttp {
     private static final String SENTENCE =
-            "This port speaks gRPC, which is HTTP/2 without TLS here. Use dotkv, or grpcurl -plaintext HOST:PORT list."
+            "This port speaks gRPC, which is HTTP/2. Use dotkv, or grpcurl -plaintext HOST:PORT list (-cacert with TLS)."
                     + " GET /health says whether the node serves.\n";
 
     private final BooleanSupplier serving;

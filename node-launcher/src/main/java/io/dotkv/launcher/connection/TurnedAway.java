@@ -27,9 +27,10 @@ public final class TurnedAway {
         TOO_MANY("over the connection limit"),
         HTTP_1("HTTP/1"),
         TLS("TLS"),
+        HANDSHAKE("failed TLS handshake"),
         SILENT("nothing for 10 s"),
         BROKEN_HTTP_2("broken HTTP/2"),
-        TOO_OFTEN("pings more often than every 5 s"),
+        TOO_OFTEN("too many pings, resets or other frames"),
         OTHER("another protocol");
 
         private final String words;
@@ -68,8 +69,8 @@ public final class TurnedAway {
                 .map(count -> count.getKey().words + " " + count.getValue())
                 .collect(Collectors.joining(", "));
         String hint = counts.containsKey(Reason.TOO_MANY)
-                ? "Programs keep many connections; ulimit -n, the files that the process may open, bounds them."
-                : "This port speaks gRPC, without TLS.";
+                ? "Programs keep many connections; ulimit -n, the files that the process may open, bounds them, and so does --max-connections-per-address."
+                : "This port speaks gRPC, with TLS if the node has --certs.";
         log.accept("Turned away " + all + (all == 1 ? " connection" : " connections") + " (" + each
                 + "), the last from " + shown(last) + ". " + hint);
         counts.clear();

@@ -6,6 +6,7 @@ import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.cli.option.CredentialOptions;
 import io.dotkv.launcher.cli.option.DurationConverter;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code dotkv health}: asks one node whether it serves; for health checks of containers and service managers. */
@@ -53,6 +55,9 @@ public final class HealthCommand extends ConsoleCommand {
     @Option(names = "--timeout-ms", paramLabel = "MS", description = "The same as a number of milliseconds.")
     private @Nullable Integer timeoutMillis;
 
+    @Mixin
+    private CredentialOptions credentials = new CredentialOptions();
+
     public HealthCommand(Console console) {
         super(console);
     }
@@ -62,7 +67,7 @@ public final class HealthCommand extends ConsoleCommand {
         Endpoint node = node();
         HealthCheckRequest request =
                 HealthCheckRequest.newBuilder().setService(service).build();
-        try (Client client = new Client(List.of(node), patience())) {
+        try (Client client = new Client(List.of(node), patience(), credentials.read())) {
             ServingStatus status =
                     client.read(HealthGrpc.getCheckMethod(), request).getStatus();
             console.out().println(node + ": " + status);

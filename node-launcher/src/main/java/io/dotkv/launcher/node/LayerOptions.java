@@ -69,9 +69,7 @@ final class LayerOptions {
         refuse(
                 gossip != null && !running.contains(Service.CLUSTER),
                 "--gossip is for the process that runs the cluster layer");
-        refuse(
-                cluster != null && !running.contains(Service.REPLICATION),
-                "--cluster is for a process that runs the replication layer");
+
         refuse(
                 storage != null && !running.contains(Service.REPLICATION) && !running.contains(Service.CLUSTER),
                 "--storage is for a process that runs the cluster or the replication layer");

@@ -108,6 +108,9 @@ final class Layers {
         }
         if (settings.runs(Service.REPLICATION)) {
             buildReplication();
+        } else if (settings.remote().cluster().isPresent()) {
+            // Only to learn the users.
+            var _ = attach();
         }
     }
 
@@ -184,6 +187,7 @@ final class Layers {
                 news,
                 new GrpcClusterTransport(ports.channels()::to, ports.resolver()),
                 ports::secureBytes);
+        ports.security().follow(cluster);
         services.add(new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner()));
     }
 
@@ -238,6 +242,7 @@ final class Layers {
                 ports.clock(),
                 ports.scheduler(),
                 ports.random());
+        ports.security().follow(attached);
         assembly.onStart(attached::start);
         assembly.onClose(attached::close);
         return attached;

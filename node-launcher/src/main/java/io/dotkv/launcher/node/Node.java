@@ -4,6 +4,7 @@ import io.dotkv.launcher.child.ParentWatch;
 import io.dotkv.launcher.cli.format.FileErrors;
 import io.dotkv.launcher.connection.FileLimits;
 import io.dotkv.launcher.node.limits.OwnMemory;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
@@ -48,12 +49,16 @@ final class Node {
 
     private Node(NodeSettings settings) throws IOException {
         this.settings = settings;
-        this.ports = new Ports(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression());
+        NodeSecurity security = NodeSecurity.open(
+                settings.security(), settings.data(), settings.memory().network() / 8);
+        this.ports = new Ports(
+                Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
         this.layers = new Layers(settings, ports, this::fail);
         layers.build();
         this.server = new NodeServer(
                 settings.listen().socketAddress(),
                 ports.loops(),
+                security,
                 settings.wireCompression(),
                 settings.memory().network(),
                 layers.services());

@@ -7,6 +7,7 @@ import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.HostPortConverter;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.node.limits.MemoryOptions;
+import io.dotkv.launcher.security.SecurityOptions;
 import io.dotkv.replication.ports.ScrubSettings;
 import io.dotkv.storage.engine.EngineException;
 import io.dotkv.storage.identity.FileIdentityStore;
@@ -50,7 +51,7 @@ public final class NodeCommand implements Callable<Integer> {
             names = "--name",
             paramLabel = "NAME",
             description = "Node name, unique in the cluster, never reused. Default: the name stored in --data, "
-                    + "or n<port>.")
+                    + "that in --certs, or n<port>.")
     private @Nullable String name;
 
     @Option(
@@ -87,6 +88,9 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Mixin
     private LayerOptions layers = new LayerOptions();
+
+    @Mixin
+    private SecurityOptions security = new SecurityOptions();
 
     @Mixin
     private LayoutOptions layout = new LayoutOptions();
@@ -230,12 +234,13 @@ public final class NodeCommand implements Callable<Integer> {
                 wireCompression,
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
                 memory.plan(maxValueBytes),
+                security.checkedFor(nodeName().name(), listen),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
     }
 
     private NodeId nodeName() {
         Optional<String> owner = ownerOfData();
-        String chosen = name == null ? owner.orElse("n" + listen.port()) : name;
+        String chosen = name == null ? owner.or(security::nodeName).orElse("n" + listen.port()) : name;
         owner.ifPresent(node -> refuse(
                 !node.equals(chosen),
                 "this storage belongs to node " + node + " and was assigned to node " + chosen

@@ -13,6 +13,7 @@ import io.dotkv.launcher.pause.Heartbeat;
 import io.dotkv.launcher.pause.HeldCalls;
 import io.dotkv.launcher.pause.ProcessPauses;
 import io.dotkv.launcher.pause.WatchedConnections;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
@@ -24,6 +25,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -31,10 +33,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +58,8 @@ final class NodeServer {
     private static final int PINGS_EVERY_SECONDS = 1;
 
     private static final int MAX_CALLS_PER_CONNECTION = 10_000;
+    private static final int IDLE_MINUTES = 10;
+    private static final int RESET_WINDOW_SECONDS = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
     private static final Set<String> FOR_CLIENTS = Set.of(
@@ -62,8 +69,8 @@ final class NodeServer {
             FeedServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager health = new HealthStatusManager();
-    private final Connections connections =
-            new Connections(FileLimits.ofProcess().connections(), System::nanoTime);
+    private final Connections connections;
+    private final Optional<Supplier<SslContext>> tls;
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.monotonicNanos());
     private final Heartbeat heartbeat = new Heartbeat(pauses, clock);
@@ -76,9 +83,13 @@ final class NodeServer {
     NodeServer(
             SocketAddress address,
             EventLoops loops,
+            NodeSecurity security,
             WireCompression compression,
             long networkBytes,
             List<BindableService> services) {
+        this.connections = new Connections(
+                FileLimits.ofProcess().connections(), security.connectionsPerAddress(), System::nanoTime);
+        this.tls = security.certificates().map(own -> own::server);
         this.names = services.stream()
                 .map(service -> service.bindService().getServiceDescriptor().getName())
                 .toList();
@@ -94,19 +105,25 @@ final class NodeServer {
                 .initialFlowControlWindow(STREAM_WINDOW_BYTES)
                 .permitKeepAliveTime(PINGS_EVERY_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .intercept(new PeerCalls(connections))
-                .addStreamTracerFactory(new IncomingRequests(networkBytes / 3))
-                .addService(health.getHealthService())
-                .addService(ProtoReflectionServiceV1.newInstance())
-                .addService(reflectionForOlderTools());
+                .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
+                .keepAliveTime(IDLE_MINUTES, TimeUnit.MINUTES)
+                .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
+                .addStreamTracerFactory(new IncomingRequests(networkBytes / 3));
         compression.ofAnswers().forEach(builder::intercept);
         ParsedRequests parsed = new ParsedRequests(networkBytes / 4);
+        Stream.of(
+                        health.getHealthService(),
+                        ProtoReflectionServiceV1.newInstance(),
+                        reflectionForOlderTools(),
+                        security.service())
+                .forEach(service -> builder.addService(parsed.of(security.guard(service.bindService()))));
         HeldCalls held = new HeldCalls(watched);
         for (BindableService service : services) {
             ServerServiceDefinition definition = service.bindService();
             boolean isForClients =
                     FOR_CLIENTS.contains(definition.getServiceDescriptor().getName());
-            builder.addService(parsed.of(isForClients ? ServerInterceptors.intercept(definition, held) : definition));
+            builder.addService(parsed.of(
+                    security.guard(ServerInterceptors.intercept(definition, isForClients ? held : new PeerCalls()))));
         }
         this.server = builder.build();
         names.forEach(name -> health.setStatus(name, ServingStatus.SERVING));
@@ -124,7 +141,7 @@ final class NodeServer {
         };
         channel.pipeline()
                 .addLast(new ConnectionGate(
-                        connections, new TurnedAway(LOG::warn, inAMinute), new PlainHttp(() -> serving)));
+                        connections, new TurnedAway(LOG::warn, inAMinute), new PlainHttp(() -> serving), tls));
         return channel;
     }
 

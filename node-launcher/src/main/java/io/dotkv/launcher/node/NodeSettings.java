@@ -4,6 +4,7 @@ import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.node.limits.MemoryPlan;
+import io.dotkv.launcher.security.SecurityOptions;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.ScrubSettings;
 import io.dotkv.storage.feed.Retention;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
  * @param wireCompression how messages to other nodes are compressed
  * @param scrub how the replicas of the node are scrubbed in the background
  * @param memory how the memory is divided
+ * @param security TLS, authentication and the audit log
  * @param parentPid the process to end with
  */
 record NodeSettings(
@@ -54,6 +56,7 @@ record NodeSettings(
         WireCompression wireCompression,
         ScrubSettings scrub,
         MemoryPlan memory,
+        SecurityOptions security,
         OptionalLong parentPid) {
     private static final int MIN_KEY_BYTES = 8 << 20;
     private static final int BESIDE_LARGEST_VALUE = 4 << 20;

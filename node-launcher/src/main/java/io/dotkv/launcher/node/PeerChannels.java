@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.launcher.client.Endpoint;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -21,8 +22,10 @@ final class PeerChannels implements AutoCloseable {
     private final EventLoopGroup loops;
     private final Class<? extends Channel> channelType;
     private final WireCompression compression;
+    private final NodeSecurity security;
 
-    PeerChannels(EventLoops loops, WireCompression compression) {
+    PeerChannels(EventLoops loops, WireCompression compression, NodeSecurity security) {
+        this.security = security;
         this.compression = compression;
         this.loops = loops.workers();
         this.channelType = loops.channelType();
@@ -35,8 +38,7 @@ final class PeerChannels implements AutoCloseable {
     private ManagedChannel open(String address) {
         Endpoint endpoint = Endpoint.parse(address);
         // Not forTarget: brackets of an IPv6 address are no part of a target's path.
-        return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                .usePlaintext()
+        return security.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .eventLoopGroup(loops)
                 .channelType(channelType)
                 .directExecutor()

@@ -5,6 +5,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,11 +35,13 @@ final class Ports implements AutoCloseable {
     private final ExecutorService planner = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("dotkv-planner").factory());
     private final EventLoops loops;
+    private final NodeSecurity security;
     private final PeerChannels channels;
 
-    Ports(int eventLoops, WireCompression compression) {
+    Ports(int eventLoops, WireCompression compression, NodeSecurity security) {
+        this.security = security;
         loops = new EventLoops(eventLoops);
-        channels = new PeerChannels(loops, compression);
+        channels = new PeerChannels(loops, compression, security);
     }
 
     Clock clock() {
@@ -70,6 +73,10 @@ final class Ports implements AutoCloseable {
         return planner;
     }
 
+    NodeSecurity security() {
+        return security;
+    }
+
     EventLoops loops() {
         return loops;
     }
@@ -99,5 +106,6 @@ final class Ports implements AutoCloseable {
         resolver.shutdownNow();
         planner.shutdownNow();
         loops.close();
+        security.close();
     }
 }

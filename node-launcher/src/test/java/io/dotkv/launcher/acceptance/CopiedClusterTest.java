@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Channels;
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.transfer.ClusterScan;
 import io.dotkv.launcher.transfer.DumpEntry;
@@ -209,7 +210,7 @@ final class CopiedClusterTest {
     private static List<DumpEntry> scan(int maxPageBytes) throws CallFailed {
         List<DumpEntry> entries = new ArrayList<>();
         Endpoint endpoint = Endpoint.parse(original.node(2).endpoint());
-        try (Client client = new Client(List.of(endpoint), Duration.ofSeconds(10))) {
+        try (Client client = new Client(List.of(endpoint), Duration.ofSeconds(10), Credentials.NONE)) {
             ClusterScan scan = new ClusterScan(client, ALL, ByteString.EMPTY, 100, maxPageBytes);
             while (scan.hasNext()) {
                 entries.addAll(scan.nextPage());

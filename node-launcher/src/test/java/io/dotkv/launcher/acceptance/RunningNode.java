@@ -1,5 +1,6 @@
 package io.dotkv.launcher.acceptance;
 
+import com.google.common.collect.ObjectArrays;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.Health;
@@ -81,6 +82,11 @@ final class RunningNode implements AutoCloseable {
 
     ManagedChannel channel() {
         return channel;
+    }
+
+    RunningNode startWith(String... more) {
+        process = Program.start(log, ObjectArrays.concat(arguments, more, String.class));
+        return this;
     }
 
     RunningNode start() {

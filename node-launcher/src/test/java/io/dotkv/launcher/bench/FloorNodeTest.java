@@ -2,6 +2,7 @@ package io.dotkv.launcher.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.Route;
 import io.dotkv.proto.replication.v1.Consistency;
@@ -43,7 +44,7 @@ class FloorNodeTest {
                     path,
                     level,
                     Duration.ofSeconds(5));
-            try (Bench bench = new Bench(settings, endpoints)) {
+            try (Bench bench = new Bench(settings, endpoints, Credentials.NONE)) {
                 BenchResult result = bench.run(1, List.of(), Bench.Progress.UNTOLD);
                 assertThat(result.errors()).isEmpty();
                 assertThat(result.operations()).isGreaterThanOrEqualTo(1_990);

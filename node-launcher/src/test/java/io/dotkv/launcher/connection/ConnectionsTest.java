@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class ConnectionsTest {
     private final AtomicLong now = new AtomicLong();
-    private final Connections connections = new Connections(2, now::get);
+    private final Connections connections = new Connections(2, 10, now::get);
 
     private static EmbeddedChannel from(int port) {
         SocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -90,7 +90,7 @@ class ConnectionsTest {
         EmbeddedChannel client = from(2);
         takes(peer);
         takes(client);
-        connections.peerAt(peer.remoteAddress());
+        peer.pipeline().get(OpenConnection.class).isOfPeer();
         pass(60);
         speaks(client);
         assertThat(takes(from(3))).isFalse();
@@ -100,5 +100,25 @@ class ConnectionsTest {
         client.runPendingTasks();
         assertThat(peer.isOpen()).isTrue();
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void oneAddressHasALimitOfItsOwn() {
+        Connections few = new Connections(10, 1, now::get);
+        EmbeddedChannel first = from(1);
+        assertThat(few.take(first)).isPresent();
+        assertThat(few.take(from(2))).isEmpty();
+        var _ = first.close();
+        assertThat(few.take(from(3))).isPresent();
+    }
+
+    @Test
+    void anAddressThatHasUsedItsBudgetWaitsAndOthersDoNot() {
+        AnonymousBudget budget = new AnonymousBudget(now::get);
+        InetAddress flooding = InetAddress.ofLiteral("192.0.2.1");
+        assertThat(budget.charge(flooding, 1_000_000_000)).isEqualTo(TimeUnit.SECONDS.toNanos(10));
+        assertThat(budget.charge(InetAddress.ofLiteral("192.0.2.2"), 1_000_000)).isZero();
+        pass(10);
+        assertThat(budget.charge(flooding, 0)).isZero();
     }
 }

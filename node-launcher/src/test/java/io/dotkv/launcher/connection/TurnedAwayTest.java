@@ -29,7 +29,7 @@ class TurnedAwayTest {
         count(Reason.TLS);
         assertThat(lines)
                 .containsExactly("Turned away 1 connection (TLS 1), the last from [::1]:4711. "
-                        + "This port speaks gRPC, without TLS.");
+                        + "This port speaks gRPC, with TLS if the node has --certs.");
         for (int stranger = 0; stranger < 500; stranger++) {
             count(Reason.HTTP_1);
             count(Reason.SILENT);

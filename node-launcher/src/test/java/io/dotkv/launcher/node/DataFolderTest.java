@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.replication.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.engine.EngineException;
@@ -57,7 +58,7 @@ class DataFolderTest {
 
         Started(NodeSettings settings) throws IOException {
             DataFolder.prepare(settings);
-            ports = new Ports(1, settings.wireCompression());
+            ports = new Ports(1, settings.wireCompression(), NodeSecurity.none());
             layers = new Layers(settings, ports, failure -> {});
             try {
                 layers.build();

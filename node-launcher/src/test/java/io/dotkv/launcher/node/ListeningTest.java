@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.dotkv.launcher.client.Channels;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.HostPort;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.grpc.Channel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -43,10 +44,15 @@ class ListeningTest {
         assumeTrue(!(listen + called).contains("[") || hasIpv6(), "this machine has no IPv6");
         EventLoops loops = new EventLoops(1);
         NodeServer server = new NodeServer(
-                HostPort.parse(listen + ":0").socketAddress(), loops, WireCompression.NONE, 64L << 20, List.of());
+                HostPort.parse(listen + ":0").socketAddress(),
+                loops,
+                NodeSecurity.none(),
+                WireCompression.NONE,
+                64L << 20,
+                List.of());
         server.start();
         server.setServing(true);
-        try (PeerChannels peers = new PeerChannels(loops, WireCompression.NONE);
+        try (PeerChannels peers = new PeerChannels(loops, WireCompression.NONE, NodeSecurity.none());
                 Channels clients = new Channels()) {
             String address = called + ":" + server.port();
             assertThat(health(peers.to(address))).isEqualTo(ServingStatus.SERVING);

@@ -29,7 +29,8 @@ class NodeCommandTest {
         NodeCommand node = new NodeCommand();
         CommandLine command =
                 new CommandLine(node).setCaseInsensitiveEnumValuesAllowed(true).setOverwrittenOptionsAllowed(true);
-        List<String> all = new ArrayList<>(List.of("--data", data.toString(), "--listen", "localhost:3906"));
+        List<String> all =
+                new ArrayList<>(List.of("--data", data.toString(), "--insecure", "--listen", "localhost:3906"));
         all.addAll(List.of(options));
         command.parseArgs(all.toArray(String[]::new));
         return node.settings();
@@ -74,7 +75,7 @@ class NodeCommandTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             String listen = "127.0.0.1:" + taken.getLocalPort();
             CommandLine command = new CommandLine(new NodeCommand()).setCaseInsensitiveEnumValuesAllowed(true);
-            assertThat(command.execute("--listen", listen, "--data", fresh.toString()))
+            assertThat(command.execute("--listen", listen, "--insecure", "--data", fresh.toString()))
                     .isEqualTo(7);
         }
         assertThat(fresh).doesNotExist();

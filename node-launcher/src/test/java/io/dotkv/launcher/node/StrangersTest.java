@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.security.NodeSecurity;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -31,6 +32,7 @@ class StrangersTest {
     private final NodeServer server = new NodeServer(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             loops,
+            NodeSecurity.none(),
             WireCompression.NONE,
             64L << 20,
             List.of());
@@ -74,7 +76,7 @@ class StrangersTest {
     }
 
     private void assertServesGrpc() throws Exception {
-        try (PeerChannels channels = new PeerChannels(loops, WireCompression.NONE)) {
+        try (PeerChannels channels = new PeerChannels(loops, WireCompression.NONE, NodeSecurity.none())) {
             ServingStatus status = HealthGrpc.newBlockingStub(channels.to("127.0.0.1:" + server.port()))
                     .withDeadlineAfter(20, TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance())

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -54,11 +55,12 @@ class WireCompressionTest {
         NodeServer server = new NodeServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 loops,
+                NodeSecurity.none(),
                 answerer,
                 64L << 20,
                 List.of(new Echo()));
         server.start();
-        PeerChannels channels = new PeerChannels(loops, caller);
+        PeerChannels channels = new PeerChannels(loops, caller, NodeSecurity.none());
         Sizes sizes = new Sizes();
         try {
             Channel channel = ClientInterceptors.intercept(channels.to("127.0.0.1:" + server.port()));

@@ -9,6 +9,7 @@ import io.dotkv.replication.grpc.codec.StatusTable;
 import io.dotkv.wire.SerialTask;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private final Set<Slot<?>> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final SerialTask writer = new SerialTask(Runnable::run, this::write);
+    private final PipelineCheck check = PipelineCheck.KEY.get();
     private long handedBytes;
     private volatile boolean halfClosed;
     private volatile boolean over;
@@ -66,6 +68,11 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     public void onNext(PipelineRequest request) {
         inFlight.incrementAndGet();
         long id = request.getId();
+        Optional<com.google.rpc.Status> refusal = check.refusalOf(request);
+        if (refusal.isPresent()) {
+            new Slot<>(id, (builder, none) -> {}).failed(refusal.get());
+            return;
+        }
         long deadlineNanos = clock.monotonicNanos() + timeoutNanos(request) - PossibleAge.nanos();
         switch (request.getOperationCase()) {
             case PUT -> service.put(request.getPut(), deadlineNanos, new Slot<>(id, PipelineResponse.Builder::setPut));

@@ -79,7 +79,8 @@ final class RegisterWorld {
                 formed.layout(),
                 Acceptors.of(formed.acceptors().present().subList(0, acceptors)),
                 formed.retirements(),
-                formed.moves());
+                formed.moves(),
+                formed.access());
     }
 
     RandomSource random() {

@@ -24,6 +24,7 @@ import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.paxos.Accepted;
 import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import io.dotkv.cluster.register.state.Acceptors;
+import io.dotkv.cluster.register.state.AccessRecord;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.register.state.DepartedMember;
 import io.dotkv.cluster.register.state.MemberRole;
@@ -63,7 +64,8 @@ import java.util.function.BiConsumer;
  *           varint layout version, byte committed, varint ends, per end: varint partition, dot set,
  *           varint replicas wanted, varint roles, per role that is not the usual one: varint number, text zone, varint capacity, byte leaving,
  *           byte moves paused, varint bytes per second, varint fallbacks, per fallback: varint number, varint since,
- *           varint configured roles, per one that differs from the role of its member: as above
+ *           varint configured roles, per one that differs from the role of its member: as above,
+ *           varint revision of the access policy, its bytes
  * acceptors varint count, per acceptor: text name, id instance
  * ballot    varint round, 8 bytes life
  * start     varint number, 8 bytes life
@@ -72,11 +74,14 @@ import java.util.function.BiConsumer;
  * </pre>
  */
 public final class RegisterFormat {
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
 
     /**
      * Without the last line of the body. States that need no more are still written so, for nodes that know no other.
      */
+    private static final int NO_ACCESS_POLICY = 4;
+
+    /** Also without the line before. */
     private static final int NO_CONFIGURED_ROLES = 3;
 
     /** Also without the line before. */
@@ -123,8 +128,11 @@ public final class RegisterFormat {
     }
 
     private static int versionOf(ClusterState state) {
-        if (!configured(state).isEmpty() || isReturning(state.layout())) {
+        if (state.access().revision() > 0) {
             return VERSION;
+        }
+        if (!configured(state).isEmpty() || isReturning(state.layout())) {
+            return NO_ACCESS_POLICY;
         }
         return state.moves().equals(MoveSettings.USUAL) && !state.hasFallbacks()
                 ? NO_MOVE_SETTINGS
@@ -162,6 +170,7 @@ public final class RegisterFormat {
 
     private static int sizeOf(ClusterState state) {
         return 256
+                + state.access().policy().length()
                 + 64 * (state.members().size() + state.departures().size())
                 + 12 * state.layout().partitions()
                 + 8 * state.retirements().floors().size()
@@ -224,6 +233,10 @@ public final class RegisterFormat {
         }
         if (version > NO_CONFIGURED_ROLES) {
             writeMap(writer, configured(state), RegisterFields::writeNumber, RegisterFormat::writeRole);
+        }
+        if (version > NO_ACCESS_POLICY) {
+            writer.writeVarint(state.access().revision());
+            writer.writeBytes(state.access().policy());
         }
     }
 
@@ -308,7 +321,10 @@ public final class RegisterFormat {
                 layout,
                 acceptors,
                 retirements,
-                moves);
+                moves,
+                version > NO_ACCESS_POLICY
+                        ? new AccessRecord(reader.readVarint(), reader.readBytes())
+                        : AccessRecord.NONE);
     }
 
     /** Retirements with the ends of all partitions of the node, also of those that have no dots of it. */

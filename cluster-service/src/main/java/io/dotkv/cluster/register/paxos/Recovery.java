@@ -58,7 +58,8 @@ public record Recovery(Accepted agreement, AcceptorRecord record) {
                 state.layout(),
                 Acceptors.of(List.of(survivor.asAcceptor())),
                 state.retirements(),
-                state.moves());
+                state.moves(),
+                state.access());
         long round = Math.max(newest.ballot().round(), record.promised().round()) + ROUNDS;
         Accepted agreement = new Accepted(new Ballot(round, life), first);
         return new Recovery(

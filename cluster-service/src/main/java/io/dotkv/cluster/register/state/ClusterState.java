@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param acceptors who accepts values of the register
  * @param retirements which actors of earlier boots are retired
  * @param moves how partitions move
+ * @param access users, roles and tokens
  */
 public record ClusterState(
         long version,
@@ -44,7 +45,8 @@ public record ClusterState(
         NumberedLayout layout,
         Acceptors acceptors,
         Retirements retirements,
-        MoveSettings moves) {
+        MoveSettings moves,
+        AccessRecord access) {
     /** The most members of a cluster. */
     public static final int MAX_MEMBERS = 10_000;
 
@@ -124,7 +126,8 @@ public record ClusterState(
                 formation.layout(),
                 Acceptors.of(acceptors),
                 Retirements.NONE,
-                MoveSettings.USUAL);
+                MoveSettings.USUAL,
+                AccessRecord.NONE);
     }
 
     public Optional<RegisteredMember> member(NodeId node) {
@@ -170,7 +173,17 @@ public record ClusterState(
         }
         int next = Math.max(nextNumber, member.number() + 1);
         return new ClusterState(
-                version + 1, clusterId, clusterKey, next, changed, departures, layout, acceptors, retirements, moves);
+                version + 1,
+                clusterId,
+                clusterKey,
+                next,
+                changed,
+                departures,
+                layout,
+                acceptors,
+                retirements,
+                moves,
+                access);
     }
 
     public ClusterState without(RegisteredMember member, DepartedMember.How how) {
@@ -181,7 +194,17 @@ public record ClusterState(
         int index = Collections.binarySearch(gone, departure, Comparator.comparingInt(DepartedMember::number));
         gone.add(-(index + 1), departure);
         ClusterState without = new ClusterState(
-                version + 1, clusterId, clusterKey, nextNumber, rest, gone, layout, acceptors, retirements, moves);
+                version + 1,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                rest,
+                gone,
+                layout,
+                acceptors,
+                retirements,
+                moves,
+                access);
         NumberedLayout left = layout.afterLoss(without.numbers()::get, without.boots(), without.ableToHold());
         return left.equals(layout) ? without : without.copy(version + 1, left, acceptors, committed(), moves);
     }
@@ -235,7 +258,17 @@ public record ClusterState(
     private ClusterState copy(
             long version, NumberedLayout layout, Acceptors acceptors, Retirements retirements, MoveSettings moves) {
         return new ClusterState(
-                version, clusterId, clusterKey, nextNumber, members, departures, layout, acceptors, retirements, moves);
+                version,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                members,
+                departures,
+                layout,
+                acceptors,
+                retirements,
+                moves,
+                access);
     }
 
     ClusterState with(Acceptors newAcceptors) {
@@ -261,6 +294,21 @@ public record ClusterState(
 
     ClusterState with(MoveSettings newMoves) {
         return copy(version + 1, layout, acceptors, retirements, newMoves);
+    }
+
+    ClusterState with(AccessRecord newAccess) {
+        return new ClusterState(
+                version + 1,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                members,
+                departures,
+                layout,
+                acceptors,
+                retirements,
+                moves,
+                newAccess);
     }
 
     /** Whether some member may keep writes for replicas on others. */

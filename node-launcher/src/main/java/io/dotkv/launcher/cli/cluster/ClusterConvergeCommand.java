@@ -73,7 +73,8 @@ public final class ClusterConvergeCommand extends ConsoleCommand {
     @Override
     public Integer call() throws CallFailed {
         long deadline = System.nanoTime() + timeout.toNanos();
-        try (Client client = new Client(endpoint.all(), CALL)) {
+        try (Client client =
+                new Client(endpoint.all(), CALL, endpoint.credentials().read())) {
             ConvergeResponse response = ask(client, ByteString.EMPTY);
             List<String> said = List.of();
             while (wait && !isReached(response) && deadline - System.nanoTime() > 0) {

@@ -10,6 +10,7 @@ import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.move.MovesStatus;
 import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.cli.option.OutputOption;
+import io.dotkv.launcher.cli.security.SecurityReport;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.ClusterSurvey;
@@ -109,13 +110,14 @@ public final class ClusterStatusCommand extends ConsoleCommand {
         List<NodeReport> reports = survey.lookAtMembers();
         if (clusters.isEmpty()) {
             GetLayoutResponse none = GetLayoutResponse.getDefaultInstance();
-            return forming(new ClusterSnapshot(reports, views, none, new MovesStatus(client, survey, none)));
+            return forming(new ClusterSnapshot(
+                    reports, views, none, new MovesStatus(client, survey, none), SecurityReport.of(survey)));
         }
         GetLayoutResponse layout = client.readAt(
                 survey.reachedInACluster(),
                 ClusterServiceGrpc.getGetLayoutMethod(),
                 GetLayoutRequest.getDefaultInstance());
-        return formed(new MovesStatus(client, survey, layout), layout, reports, views);
+        return formed(new MovesStatus(client, survey, layout), layout, reports, views, SecurityReport.of(survey));
     }
 
     private int forming(ClusterSnapshot seen) {
@@ -134,7 +136,8 @@ public final class ClusterStatusCommand extends ConsoleCommand {
             MovesStatus moves,
             GetLayoutResponse layout,
             List<NodeReport> reports,
-            Collection<GetClusterResponse> views) {
+            Collection<GetClusterResponse> views,
+            SecurityReport security) {
         List<List<String>> replicaSets = layout.getPartitionsList().stream()
                 .map(partition -> List.copyOf(partition.getNodesList()))
                 .toList();
@@ -152,7 +155,10 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 .max()
                 .orElse(0);
         Availability availability = Availability.of(replicaSets, up, departed, wanted);
-        show(new ClusterSnapshot(members, views, layout, moves), availability.verdict(), Optional.of(availability));
+        show(
+                new ClusterSnapshot(members, views, layout, moves, security),
+                availability.verdict(),
+                Optional.of(availability));
         if (!availability.serves()) {
             return ExitCode.UNAVAILABLE;
         }
@@ -192,6 +198,8 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                     NodeLag.oldest(lags).ifPresent(console.out()::println);
                 }
                 lags.forEach((node, lag) -> lag.doubt(node).ifPresent(console.out()::println));
+                seen.security().firstExpiry().ifPresent(console.out()::println);
+                seen.security().warnings().forEach(console.out()::println);
                 VersionDifferences.sentences(seen.members()).forEach(console.out()::println);
                 seen.members()
                         .forEach(report -> report.storage()

@@ -2,6 +2,7 @@ package io.dotkv.launcher.cli.cluster;
 
 import io.dotkv.launcher.cli.format.Json;
 import io.dotkv.launcher.cli.move.MovesStatus;
+import io.dotkv.launcher.cli.security.SecurityReport;
 import io.dotkv.launcher.client.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
@@ -37,6 +38,7 @@ final class ClusterStatusJson {
                 "nodes",
                 seen.members().stream().map(report -> node(report, seen, lags)).toList());
         json.putAll(seen.moves().json());
+        json.put("security", seen.security().json());
         json.put("movesPaused", seen.layout().getMoves().getPaused());
         json.put(
                 "departed",
@@ -99,7 +101,8 @@ final class ClusterStatusJson {
             List<NodeReport> members,
             Collection<GetClusterResponse> views,
             GetLayoutResponse layout,
-            MovesStatus moves) {
+            MovesStatus moves,
+            SecurityReport security) {
         /** Whether the layout places partitions on a node. */
         boolean isPlaced(String node) {
             return layout.getPartitionsList().stream()

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.cli.option;
 
 import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.client.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -21,11 +22,11 @@ public final class ClientOptions {
     private Duration timeout = Duration.ofSeconds(5);
 
     public Client open() {
-        return new Client(endpoint.all(), timeout);
+        return new Client(endpoint.all(), timeout, credentials().read());
     }
 
     public Client openOne(Endpoint only) {
-        return new Client(List.of(only), timeout);
+        return new Client(List.of(only), timeout, credentials().read());
     }
 
     public Endpoint only(String why) {
@@ -34,5 +35,14 @@ public final class ClientOptions {
 
     public Duration timeout() {
         return timeout;
+    }
+
+    /** A client with other credentials than those of the options. */
+    public Client openWith(Credentials other) {
+        return new Client(endpoint.all(), timeout, other);
+    }
+
+    public CredentialOptions credentials() {
+        return endpoint.credentials();
     }
 }

@@ -5,6 +5,7 @@ import static io.dotkv.launcher.cli.format.UsageException.refuse;
 import io.dotkv.launcher.client.Endpoint;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The option for the nodes to call. */
@@ -20,6 +21,13 @@ public final class EndpointOption {
             description = "Nodes to connect to, tried in this order; also read from DOTKV_ENDPOINT. Default: " + DEFAULT
                     + ".")
     private List<Endpoint> endpoints = List.of();
+
+    @Mixin
+    private CredentialOptions credentials = new CredentialOptions();
+
+    public CredentialOptions credentials() {
+        return credentials;
+    }
 
     /** The endpoints: at least one. */
     public List<Endpoint> all() {

@@ -116,7 +116,10 @@ public final class LockCommand extends ConsoleCommand {
                         LockServiceGrpc.getGetHoldersMethod(),
                         GetHoldersRequest.newBuilder().setName(name).build()));
             }
-            try (Client brief = new Client(client.endpoints(), Comparators.min(ttl.dividedBy(2), options.timeout()));
+            try (Client brief = new Client(
+                            client.endpoints(),
+                            Comparators.min(ttl.dividedBy(2), options.timeout()),
+                            options.credentials().read());
                     KeptLease lease = new KeptLease(brief, KeptLease.grant(client, ttl), ttl);
                     Interruption _ = Interruption.showing(() -> {
                         stop();

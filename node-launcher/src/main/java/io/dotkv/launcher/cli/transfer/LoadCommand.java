@@ -161,7 +161,7 @@ public final class LoadCommand extends ConsoleCommand {
         Optional<CheckedOutput> failedLines = files.openFailed();
         ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines);
         LoadReport report;
-        try (Channels channels = new Channels()) {
+        try (Channels channels = new Channels(endpoint.credentials().read())) {
             List<Route> routes =
                     endpoint.all().stream().map(each -> path.to(each, channels)).toList();
             Loader loader = new Loader(settings, routes, channels.loop(), progress);

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,19 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         }
     }
 
+    /** Tells how many bytes arrive for the present call, piece by piece. Called like {@link #onNoRoom}. */
+    public static void onBytes(LongConsumer listener) {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null) {
+            incoming.listener = listener;
+        }
+    }
+
     /** What has come in of the next message of one call. The transport's thread, but for the end. */
     private final class Incoming extends ServerStreamTracer {
         private final AtomicLong ofCall = new AtomicLong();
         private volatile @Nullable Runnable refusal;
+        private LongConsumer listener = _ -> {};
 
         @Override
         public Context filterContext(Context context) {
@@ -54,6 +64,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         public void inboundWireSize(long more) {
             long own = ofCall.addAndGet(more);
             long all = bytes.addAndGet(more);
+            listener.accept(more);
             Runnable refuse = refusal;
             if (refuse != null && all > maxBytes && own > SMALL_BYTES && own < all) {
                 refusal = null;

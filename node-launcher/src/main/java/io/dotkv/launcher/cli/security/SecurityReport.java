@@ -1,0 +1,122 @@
+package io.dotkv.launcher.cli.security;
+
+import com.google.common.collect.Maps;
+import com.google.gson.JsonParser;
+import com.google.protobuf.util.Timestamps;
+import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.Table;
+import io.dotkv.launcher.client.CallFailed;
+import io.dotkv.launcher.client.Client;
+import io.dotkv.launcher.client.ClusterSurvey;
+import io.dotkv.launcher.tls.TlsFiles;
+import io.dotkv.proto.security.v1.GetStatusRequest;
+import io.dotkv.proto.security.v1.GetStatusResponse;
+import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.proto.security.v1.SecurityServiceGrpc;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+
+/**
+ * How the members of a cluster are protected.
+ *
+ * @param members all of them
+ * @param answers of those that have answered, by name
+ */
+public record SecurityReport(List<String> members, Map<String, GetStatusResponse> answers) {
+    /** Asks the members. */
+    public static SecurityReport of(ClusterSurvey survey) {
+        return new SecurityReport(
+                survey.views().stream()
+                        .flatMap(view -> view.getMembersList().stream()
+                                .filter(member -> member.hasNumber()
+                                        || view.getClusterId().isEmpty())
+                                .map(member -> member.getNode()))
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                survey.askMembers(
+                        addresses -> addresses.getCluster(),
+                        SecurityServiceGrpc.getGetStatusMethod(),
+                        GetStatusRequest.getDefaultInstance()));
+    }
+
+    static SecurityReport of(Client client) throws CallFailed {
+        return of(ClusterSurvey.of(client));
+    }
+
+    private List<String> where(Predicate<GetStatusResponse> condition) {
+        return members.stream()
+                .filter(node -> condition.test(answers.getOrDefault(node, GetStatusResponse.getDefaultInstance())))
+                .toList();
+    }
+
+    List<String> withoutCertificate() {
+        return where(status -> !status.hasCertificateExpiresAt());
+    }
+
+    List<String> notAt(long revision) {
+        return where(status -> status.getPolicyRevision() < revision);
+    }
+
+    /** Whether a node that has answered has an older policy. */
+    boolean lags(long revision) {
+        return notAt(revision).stream().anyMatch(answers::containsKey);
+    }
+
+    /** Sentences on insecure nodes, and on certificates that expire soon. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        List<String> open = where(status -> status.getProtection() == Protection.INSECURE);
+        if (!open.isEmpty()) {
+            warnings.add("INSECURE: everybody who reaches " + String.join(", ", open)
+                    + " can read, change and delete all data (--insecure).");
+        }
+        long soon = Instant.now().plus(TlsFiles.WARNING).getEpochSecond();
+        List<String> expiring = where(status -> status.hasCertificateExpiresAt()
+                && status.getCertificateExpiresAt().getSeconds() < soon);
+        if (!expiring.isEmpty()) {
+            warnings.add("WARNING: certificates expire within " + TlsFiles.WARNING.toDays() + " days on "
+                    + String.join(", ", expiring) + ". Renew them.");
+        }
+        return warnings;
+    }
+
+    /** A sentence, if a node has a certificate. */
+    public Optional<String> firstExpiry() {
+        return answers.values().stream()
+                .filter(GetStatusResponse::hasCertificateExpiresAt)
+                .map(GetStatusResponse::getCertificateExpiresAt)
+                .min(Timestamps.comparator())
+                .map(time -> "The first certificate of a node expires at " + Timestamps.toString(time) + ".");
+    }
+
+    /** By node. */
+    public Map<String, Object> json() {
+        return Maps.transformValues(answers, status -> JsonParser.parseString(Json.of(status)));
+    }
+
+    Table table() {
+        Table table = new Table().row("NODE", "PROTECTION", "POLICY", "CERTIFICATE", "EXPIRES");
+        for (String node : members) {
+            GetStatusResponse status = answers.get(node);
+            if (status == null) {
+                table.row(node, "no answer", "-", "-", "-");
+            } else {
+                boolean hasTls = status.hasCertificateExpiresAt();
+                table.row(
+                        node,
+                        status.getProtection().name().toLowerCase(Locale.ROOT),
+                        Long.toString(status.getPolicyRevision()),
+                        hasTls ? status.getCertificateSerial() : "-",
+                        hasTls ? Timestamps.toString(status.getCertificateExpiresAt()) : "-");
+            }
+        }
+        return table;
+    }
+}

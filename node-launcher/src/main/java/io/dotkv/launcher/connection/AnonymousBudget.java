@@ -1,0 +1,50 @@
+package io.dotkv.launcher.connection;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the time that the event loops spend on connections that have not authenticated yet: about a twentieth, divided
+ * among the addresses that use it. This gives nodes and users priority during a flood. Received bytes count as time,
+ * which bounds the memory too.
+ *
+ * <p>Each address has a virtual clock, as in the generic cell rate algorithm. Threading: any thread.
+ */
+final class AnonymousBudget {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long BURST_NANOS = 10 * SECOND;
+    private static final int SHARE = 20;
+    private static final int MAX_ADDRESSES = 50_000;
+
+    private final LongSupplier nanoTime;
+    private final Map<InetAddress, Long> clocks = new HashMap<>();
+    private long countedNanos;
+    private long busy = 1;
+
+    AnonymousBudget(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.countedNanos = nanoTime.getAsLong();
+    }
+
+    /** Counts work, or returns it if it is negative; how long the address has to wait, in nanoseconds. */
+    synchronized long charge(InetAddress address, long workNanos) {
+        long now = nanoTime.getAsLong();
+        if (now - countedNanos > SECOND) {
+            countedNanos = now;
+            clocks.values().removeIf(clock -> clock - now < 0);
+            busy = Math.max(
+                    1,
+                    clocks.values().stream()
+                            .filter(clock -> clock - now > BURST_NANOS / 2)
+                            .count());
+        }
+        long ahead = Math.max(0, clocks.getOrDefault(address, now) - now) + workNanos * SHARE * busy;
+        if (clocks.size() < MAX_ADDRESSES || clocks.containsKey(address)) {
+            clocks.put(address, now + ahead);
+        }
+        return Math.max(0, ahead - BURST_NANOS);
+    }
+}

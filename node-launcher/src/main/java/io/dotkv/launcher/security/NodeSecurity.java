@@ -1,0 +1,186 @@
+package io.dotkv.launcher.security;
+
+import io.dotkv.cluster.Cluster;
+import io.dotkv.kernel.system.DurableFile;
+import io.dotkv.launcher.policy.PolicyRegister;
+import io.dotkv.launcher.tls.CertificateAuthority;
+import io.dotkv.launcher.tls.NodeCertificates;
+import io.dotkv.launcher.tls.PeerNegotiator;
+import io.dotkv.proto.security.v1.Protection;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The security of one process: its certificates, and the checks of its calls. Without certificates, calls are not
+ * checked. Any thread.
+ */
+public final class NodeSecurity implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+    private static final int CONNECTIONS_PER_ADDRESS = 1000;
+
+    private final SecurityOptions options;
+    private final AccessTable table;
+    private final PolicyRegister register = new PolicyRegister();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("dotkv-security").factory());
+    private Optional<NodeCertificates> certificates = Optional.empty();
+    private Optional<CertificateAuthority> authority = Optional.empty();
+    private Optional<AccessControl> control = Optional.empty();
+    private volatile boolean isOpen = true;
+
+    private NodeSecurity(SecurityOptions options) {
+        this.options = options;
+        table = new AccessTable(options.health.level, options.reflection.level);
+    }
+
+    /** That of a node on loopback without options. */
+    public static NodeSecurity none() {
+        return new NodeSecurity(new SecurityOptions());
+    }
+
+    /**
+     * Reads the files that the options name.
+     *
+     * @param userBytes how many bytes a user may have in flight by default
+     */
+    public static NodeSecurity open(SecurityOptions options, Path data, long userBytes) throws IOException {
+        NodeSecurity security = new NodeSecurity(options);
+        if (options.certs != null) {
+            security.protect(options.certs, data, userBytes);
+        } else if (!options.isInsecure && Files.exists(markIn(data))) {
+            throw new IOException("security is enabled in its cluster, so it needs --certs");
+        }
+        if (security.protection() == Protection.INSECURE) {
+            LOG.warn(
+                    "INSECURE: everybody who reaches this node can read, change and delete all data, and can act as a node. Traffic can be read on the network. See docs/security.md.");
+        }
+        return security;
+    }
+
+    /** Keeps a restarted node closed until it has learned the policy. */
+    private static Path markIn(Path data) {
+        return data.resolve("security-enabled");
+    }
+
+    private void protect(Path folder, Path data, long userBytes) throws IOException {
+        NodeCertificates own = new NodeCertificates(
+                folder,
+                peer -> register.known()
+                        .filter(policy -> policy.isRevoked(peer))
+                        .isPresent());
+        String cluster = own.name().cluster();
+        Optional<JwtVerifier> jwt = options.jwtKeys == null
+                ? Optional.empty()
+                : Optional.of(new JwtVerifier(
+                        options.jwtKeys, options.jwtIssuer, Objects.requireNonNullElse(options.jwtAudience, cluster)));
+        authority =
+                options.authority == null ? Optional.empty() : Optional.of(new CertificateAuthority(options.authority));
+        AuditTrail audit = new AuditTrail(
+                Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
+        AccessControl checks =
+                new AccessControl(table, new Authenticator(cluster, register, jwt), audit, () -> isOpen, userBytes);
+        isOpen = options.isInsecure && Files.notExists(markIn(data));
+        certificates = Optional.of(own);
+        control = Optional.of(checks);
+        everySecond(() -> closeIfEnabled(markIn(data)));
+        everySecond(checks::tick);
+        everySecond(own::reload);
+        jwt.ifPresent(verifier -> everySecond(verifier::reload));
+    }
+
+    private void everySecond(Runnable task) {
+        var _ = timer.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (RuntimeException e) {
+                        LOG.error("unexpected error in a security check", e);
+                    }
+                },
+                1,
+                1,
+                TimeUnit.SECONDS);
+    }
+
+    private void closeIfEnabled(Path mark) {
+        if (register.known().filter(policy -> policy.message().getEnabled()).isPresent() && Files.notExists(mark)) {
+            isOpen = false;
+            try {
+                new DurableFile(mark, 1).write(new byte[0]);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            LOG.info("Security is enabled: this node requires TLS and credentials.");
+        }
+    }
+
+    /** Applies the policy of this cluster from now on. */
+    public void follow(Cluster cluster) {
+        register.follow(cluster);
+    }
+
+    /** The same service behind the checks. */
+    public ServerServiceDefinition guard(ServerServiceDefinition service) {
+        service.getMethods().forEach(method -> table.of(method.getMethodDescriptor()));
+        return control.map(checks -> ServerInterceptors.intercept(service, checks))
+                .orElse(service);
+    }
+
+    /** The same builder of a channel to another node, with TLS if this one has certificates. */
+    public NettyChannelBuilder secure(NettyChannelBuilder builder) {
+        certificates.ifPresentOrElse(
+                own -> InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
+                        builder, () -> new PeerNegotiator(own, () -> isOpen)),
+                builder::usePlaintext);
+        return builder;
+    }
+
+    /** The gRPC service for the policy. */
+    public BindableService service() {
+        return new SecurityGrpcService(register, certificates, authority, this::protection);
+    }
+
+    public Optional<NodeCertificates> certificates() {
+        return certificates;
+    }
+
+    public Protection protection() {
+        return !isOpen ? Protection.ENFORCED : options.isInsecure ? Protection.INSECURE : Protection.LOOPBACK;
+    }
+
+    public int connectionsPerAddress() {
+        return Objects.requireNonNullElse(
+                options.connectionsPerAddress, certificates.isPresent() ? CONNECTIONS_PER_ADDRESS : Integer.MAX_VALUE);
+    }
+
+    /** How many calls were denied since the start. */
+    public Map<String, Long> deniedByReason() {
+        return control.map(checks -> checks.audit().deniedByReason()).orElse(Map.of());
+    }
+
+    /** How many lines of the audit log were dropped since the start. */
+    public long droppedAuditLines() {
+        return control.map(checks -> checks.audit().dropped()).orElse(0L);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+        control.ifPresent(checks -> checks.audit().close());
+    }
+}

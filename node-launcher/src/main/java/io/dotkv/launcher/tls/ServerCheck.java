@@ -1,0 +1,70 @@
+package io.dotkv.launcher.tls;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Accepts a server if its certificate is valid, is that of a node of the cluster, and is not revoked. */
+final class ServerCheck extends X509ExtendedTrustManager {
+    private final X509ExtendedTrustManager roots;
+    private final Optional<String> cluster; private final boolean checksHost;
+    private final Predicate<X509Certificate> isRevoked;
+
+    ServerCheck(X509ExtendedTrustManager roots, Optional<String> cluster, Predicate<X509Certificate> isRevoked, boolean checksHost) { this.checksHost = checksHost;
+        this.roots = roots;
+        this.cluster = cluster;
+        this.isRevoked = isRevoked;
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        roots.checkServerTrusted(chain, type, checksHost ? engine : null);
+        if (CertificateName.of(chain[0])
+                .filter(name -> name.isNode() && cluster.orElse(name.cluster()).equals(name.cluster()))
+                .isEmpty()) {
+            throw new CertificateException("its certificate is not that of a node"
+                    + cluster.map(" of cluster "::concat).orElse(""));
+        }
+        if (isRevoked.test(chain[0])) {
+            throw new CertificateException("its certificate is revoked");
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        throw unsupported();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        throw unsupported();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        throw unsupported();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        throw unsupported();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        throw unsupported();
+    }
+
+    private static CertificateException unsupported() {
+        return new CertificateException("only servers of an SSLEngine are checked");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return roots.getAcceptedIssuers();
+    }
+}

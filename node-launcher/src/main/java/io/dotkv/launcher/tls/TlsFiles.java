@@ -1,0 +1,119 @@
+package io.dotkv.launcher.tls;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The content of a folder of certificates. The file names are those of a TLS secret of Kubernetes.
+ *
+ * @param roots the trusted authorities
+ * @param chain the own certificate and its intermediate issuers; empty for a client that has a token
+ */
+public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain, Optional<PrivateKey> key) {
+    public static final String ROOTS = "ca.crt";
+    public static final String CERTIFICATE = "tls.crt";
+    static final String KEY = "tls.key";
+
+    /** How long before its expiry a certificate is warned of. */
+    public static final Duration WARNING = Duration.ofDays(30);
+
+    public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+
+    /** Only suites with forward secrecy and authenticated encryption. */
+    public static final List<String> SUITES = Http2SecurityUtil.CIPHERS;
+
+    public static TlsFiles read(Path folder) throws IOException {
+        List<X509Certificate> roots = PemFiles.certificates(folder.resolve(ROOTS));
+        if (Files.notExists(folder.resolve(CERTIFICATE))) {
+            return new TlsFiles(roots, List.of(), Optional.empty());
+        }
+        List<X509Certificate> chain = PemFiles.certificates(folder.resolve(CERTIFICATE));
+        return new TlsFiles(roots, chain, Optional.of(PemFiles.key(folder.resolve(KEY), chain.getFirst())));
+    }
+
+    /** Writes a folder. Roots that it has stay trusted, so that an authority can be replaced step by step. */
+    public static void write(Path folder, String roots, String certificate, PrivateKey key) throws IOException {
+        String before = Files.exists(folder.resolve(ROOTS)) ? PemFiles.read(folder.resolve(ROOTS)) : "";
+        PemFiles.write(folder.resolve(ROOTS), before.contains(roots) ? before : roots + before);
+        PemFiles.write(folder.resolve(KEY), PemFiles.text(key));
+        PemFiles.write(folder.resolve(CERTIFICATE), certificate);
+    }
+
+    Optional<CertificateName> name() {
+        return chain.stream().findFirst().flatMap(CertificateName::of);
+    }
+
+    /** When the own certificate or one of its issuers expires. */
+    Instant expiresAt() {
+        Optional<Instant> ofRoot = roots.stream()
+                .filter(root ->
+                        root.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()))
+                .map(root -> root.getNotAfter().toInstant())
+                .max(Comparator.naturalOrder());
+        return Stream.concat(chain.stream().map(each -> each.getNotAfter().toInstant()), ofRoot.stream())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** For the connections of a client, which checks the host name too. */
+public SslContext clientContext() throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), _ -> false, true)); }
+
+/** For connections between nodes. These reach their seeds by IP address, so only the URI name counts. */
+SslContext peerContext(Predicate<X509Certificate> isRevoked) throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), isRevoked, false)); }
+
+private SslContext connecting(ServerCheck check) throws IOException { SslContextBuilder builder = SslContextBuilder.forClient().trustManager(check); key.ifPresent(own -> builder.keyManager(own, chain)); return build(builder); }
+
+    /** For the port of a node. Clients with a token need no certificate. */
+    SslContext serverContext() throws IOException {
+        return build(SslContextBuilder.forServer(key.orElseThrow(), chain)
+                .trustManager(trust())
+                .clientAuth(ClientAuth.OPTIONAL));
+    }
+
+    private static SslContext build(SslContextBuilder builder) throws IOException {
+        return GrpcSslContexts.configure(builder)
+                .protocols(PROTOCOLS)
+                .ciphers(SUITES, SupportedCipherSuiteFilter.INSTANCE)
+                .build();
+    }
+
+    X509ExtendedTrustManager trust() throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate root : roots) {
+                store.setCertificateEntry(Integer.toString(store.size()), root);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the certificates in " + ROOTS + " cannot be used", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "certificates of " + name();
+    }
+}

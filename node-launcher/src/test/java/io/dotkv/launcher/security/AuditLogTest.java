@@ -1,0 +1,29 @@
+package io.dotkv.launcher.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AuditLogTest {
+    @Test
+    void itIsRotatedAndBoundedAndTellsWhatItDropped(@TempDir Path temporary) throws IOException {
+        Path folder = temporary.resolve("100% (a)");
+        try (AuditLog log = new AuditLog(folder.resolve("calls.jsonl"), 1000)) {
+            for (int line = 0; line < 1000; line++) {
+                log.write(new TreeMap<>(Map.of("line", line)));
+            }
+        }
+        try (AuditLog log = new AuditLog(folder.resolve("calls.jsonl"), 1000)) {
+            log.drop();
+            log.write(new TreeMap<>());
+        }
+        assertThat(folder.toFile().listFiles()).hasSize(5).allMatch(file -> file.length() < 1100);
+        assertThat(Files.readAllLines(folder.resolve("calls.jsonl")).getLast()).isEqualTo("{\"dropped\":1}");
+    }
+}
