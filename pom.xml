@@ -45,6 +45,8 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <nimbus.version>10.11</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <prometheus.version>1.8.0</prometheus.version>
     <gson.version>2.14.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -72,6 +74,23 @@
         <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-exporter-prometheus</artifactId>
+        <version>${opentelemetry.version}-alpha</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
