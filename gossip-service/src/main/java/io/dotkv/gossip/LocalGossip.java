@@ -123,7 +123,9 @@ public final class LocalGossip implements Gossip, AutoCloseable {
                 .whenComplete((answer, failure) -> ports.scheduler()
                         .execute(() -> event(() -> {
                             if (failure != null) {
-                                LOG.debug("no answer from {}: {}", send.peer(), failure.toString());
+                                LOG.atDebug()
+                                        .addKeyValue("peer", send.peer())
+                                        .log("no answer from {}: {}", send.peer(), failure.toString());
                                 epidemic.failed(send);
                             } else {
                                 epidemic.answered(send, answer).ifPresent(this::carry);

@@ -39,6 +39,8 @@ import io.dotkv.launcher.cli.security.RoleCommand;
 import io.dotkv.launcher.cli.security.SecurityCommand;
 import io.dotkv.launcher.cli.security.TokenCommand;
 import io.dotkv.launcher.cli.security.UserCommand;
+import io.dotkv.launcher.cli.node.NodeConfigCommand;
+import io.dotkv.launcher.cli.node.TraceOption;
 import io.dotkv.launcher.cli.strict.LeaseCommand;
 import io.dotkv.launcher.cli.strict.LockCommand;
 import io.dotkv.launcher.cli.strict.NextCommand;
@@ -104,8 +106,11 @@ public final class Dotkv implements Runnable {
         CommandLine node = new CommandLine(new NodeCommand());
         node.setDefaultValueProvider(new EnvironmentDefaults(System.getenv()));
         node.setOverwrittenOptionsAllowed(true);
+        TraceOption trace = new TraceOption();
         CommandLine dotkv = new CommandLine(new Dotkv())
+                .addMixin("trace", trace)
                 .addSubcommand(node)
+                .addSubcommand(NodeConfigCommand.of(console))
                 .addSubcommand(new PutCommand(console))
                 .addSubcommand(new GetCommand(console))
                 .addSubcommand(new DeleteCommand(console))
@@ -144,7 +149,7 @@ public final class Dotkv implements Runnable {
         addHelp(dotkv, console.screen().columns());
         return dotkv.setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionStrategy(Dotkv::execute)
+                .setExecutionStrategy(parsed -> trace.around(parsed, console, () -> execute(parsed)))
                 .setExecutionExceptionHandler(new Failures(console))
                 .setParameterExceptionHandler(new Failures.OfUsage(console))
                 .setOut(new PrintWriter(console.bytes(), true, StandardCharsets.UTF_8))

@@ -2,6 +2,7 @@ package io.dotkv.launcher.client;
 
 import io.dotkv.launcher.client.CallFailed.Kind;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class Client implements AutoCloseable {
     private final Channels channels;
     private final List<Endpoint> endpoints;
     private final Duration timeout;
+    private final @Nullable CallTraces traces = CallTraces.CURRENT.isBound() ? CallTraces.CURRENT.get() : null;
 
     /** A client of a cluster; the timeout holds for each call with all its tries. */
     public Client(List<Endpoint> endpoints, Duration timeout, Credentials credentials) {
@@ -175,7 +177,8 @@ public final class Client implements AutoCloseable {
             throws CallFailed {
         long left = Math.max(1, deadline - System.nanoTime());
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(left, TimeUnit.NANOSECONDS);
-        return new CallAttempt<>(channels.to(endpoint), endpoint, kind, method).call(request, options, patience);
+        Channel channel = traces == null ? channels.to(endpoint) : traces.traced(this, endpoint, channels.to(endpoint));
+        return new CallAttempt<>(channel, endpoint, kind, method).call(request, options, patience);
     }
 
     long deadline() {
@@ -184,6 +187,9 @@ public final class Client implements AutoCloseable {
 
     @Override
     public void close() {
+        if (traces != null) {
+            traces.fetch(this, channels);
+        }
         channels.close();
     }
 }

@@ -16,7 +16,10 @@ import io.dotkv.gossip.grpc.RemoteGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.connection.FileLimits;
+import io.dotkv.launcher.live.LiveSettings;
+import io.dotkv.launcher.live.ReplicationLimits;
 import io.dotkv.launcher.node.limits.MemoryPlan;
+import io.dotkv.launcher.trace.Diagnostics;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.replication.grpc.CoordinatorHeader;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
@@ -77,6 +80,7 @@ final class Layers {
     private final NodeAssembly assembly;
     private final ExchangeSettings exchange;
     private final PeerStorages peers;
+    private final Diagnostics diagnostics;
     private final List<BindableService> services = new ArrayList<>();
     private @Nullable LocalStorage storage;
     private @Nullable LocalGossip gossip;
@@ -93,6 +97,8 @@ final class Layers {
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().ofHeap(STREAM)));
         this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange);
+        this.diagnostics = new Diagnostics(settings.name().name(), settings.live(), ports.clock(), peers::channelOf);
+        assembly.onClose(diagnostics::close);
     }
 
     /** Builds the layers. They answer calls, but begin nothing yet. */
@@ -112,6 +118,13 @@ final class Layers {
             // Only to learn the users.
             var _ = attach();
         }
+        services.replaceAll(diagnostics::observed);
+        services.add(diagnostics.service());
+    }
+
+    /** The settings that can be changed while the node runs. */
+    LiveSettings live() {
+        return diagnostics.live();
     }
 
     /** Begins to work, once other nodes can call. */
@@ -156,7 +169,12 @@ final class Layers {
                         .with(usual.shards().withQueueBytes(queueBytes)),
                 Ports.machineBoot(),
                 new ThreadWorkers());
-        services.add(new StorageGrpcService(storage, ports.exchange(), exchange, settings.facts(), memoryShares()));
+        services.add(new StorageGrpcService(
+                storage,
+                ports.exchange().with(diagnostics.tracer()),
+                exchange,
+                settings.facts(live()),
+                memoryShares()));
     }
 
     private MemoryQuotas memoryShares() {
@@ -218,10 +236,11 @@ final class Layers {
         LocalReplication local = assembly.replication(
                 members, own, peers, new GrpcPullPrompt(ports.channels()::to), replicationSettings());
         replication = local;
+        ReplicationLimits.register(live(), local, settings.live(), settings.scrub());
         NodeSettings.RequestLimits limits = settings.requests();
         ReplicationGrpcSettings rpcs = new ReplicationGrpcSettings(
-                limits.defaultDeadline().toNanos(),
-                limits.maxDeadline().toNanos(),
+                ReplicationLimits.defaultDeadline(live(), limits.defaultDeadline()),
+                ReplicationLimits.maxDeadline(live(), limits.maxDeadline()),
                 limits.maxValueBytes(),
                 ReplicationGrpcSettings.defaults().pipelineInFlight(),
                 settings.memory().ofHeap(PIPELINE_ANSWERS),

@@ -66,6 +66,7 @@ final class Node {
 
     /** Runs a node until the process is told to end; the exit code. */
     static int run(NodeSettings settings) throws InterruptedException {
+        settings.live().logs().format().install(settings.name().name());
         if (!canOpenEnough(settings) || !canListen(settings)) {
             return FAILED;
         }

@@ -6,6 +6,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.HostPortConverter;
 import io.dotkv.launcher.client.HostPort;
+import io.dotkv.launcher.live.LiveOptions;
 import io.dotkv.launcher.node.limits.MemoryOptions;
 import io.dotkv.launcher.security.SecurityOptions;
 import io.dotkv.replication.ports.ScrubSettings;
@@ -171,6 +172,9 @@ public final class NodeCommand implements Callable<Integer> {
                     + "replicas that cannot be reached. The same on every node.")
     private boolean sloppy;
 
+    @Mixin
+    private LiveOptions live = new LiveOptions();
+
     @Option(
             names = "--scrub-period-hours",
             paramLabel = "HOURS",
@@ -231,6 +235,7 @@ public final class NodeCommand implements Callable<Integer> {
                         Duration.ofMillis(defaultDeadlineMillis),
                         Duration.ofMillis(maxDeadlineMillis),
                         sloppy),
+                live.choice(),
                 wireCompression,
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
                 memory.plan(maxValueBytes),

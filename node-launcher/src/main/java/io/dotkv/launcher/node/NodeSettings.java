@@ -3,6 +3,8 @@ package io.dotkv.launcher.node;
 import io.dotkv.cluster.register.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.launcher.client.HostPort;
+import io.dotkv.launcher.live.LiveOptions;
+import io.dotkv.launcher.live.LiveSettings;
 import io.dotkv.launcher.node.limits.MemoryPlan;
 import io.dotkv.launcher.security.SecurityOptions;
 import io.dotkv.replication.ports.ReplicationSettings;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
  * @param layout its part of the data, and when partitions move
  * @param storage how the storage works
  * @param requests limits of requests
+ * @param live the log, tracing and admission
  * @param wireCompression how messages to other nodes are compressed
  * @param scrub how the replicas of the node are scrubbed in the background
  * @param memory how the memory is divided
@@ -53,6 +56,7 @@ record NodeSettings(
         LayoutChoice layout,
         StorageChoice storage,
         RequestLimits requests,
+        LiveOptions.Choice live,
         WireCompression wireCompression,
         ScrubSettings scrub,
         MemoryPlan memory,
@@ -72,7 +76,7 @@ record NodeSettings(
     }
 
     /** What the process tells of itself, so that operators see where nodes differ. */
-    ProcessInfo facts() {
+    ProcessInfo facts(LiveSettings current) {
         String version = NodeSettings.class.getPackage().getImplementationVersion();
         SortedMap<String, String> shared = new TreeMap<>();
         shared.put("engine", storage.engine().toString());
@@ -92,7 +96,7 @@ record NodeSettings(
                     Long.toString(requests.defaultDeadline().toMillis()));
             shared.put("max-deadline-ms", Long.toString(requests.maxDeadline().toMillis()));
         }
-        return new ProcessInfo(version == null ? "" : version, shared);
+        return new ProcessInfo(version == null ? "" : version, current.over(shared));
     }
 
     boolean runs(Service service) {

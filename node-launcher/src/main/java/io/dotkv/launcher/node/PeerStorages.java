@@ -6,6 +6,7 @@ import io.dotkv.storage.Storage;
 import io.dotkv.storage.grpc.RemoteStorage;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
+import io.grpc.Channel;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
     private final Supplier<ExchangePorts> ports;
     private final ExchangeSettings settings;
     private final Map<String, RemoteStorage> storages = new ConcurrentHashMap<>();
+    private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private volatile String ownAddress = "";
 
     PeerStorages(PeerChannels channels, Supplier<ExchangePorts> ports, ExchangeSettings settings) {
@@ -45,6 +47,7 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
                 storage.probeWhenIdleEvery(Duration.ofSeconds(used.size()).dividedBy(IDLE_PROBES_PER_SECOND));
             } else if (!address.equals(ownAddress)) {
                 storages.remove(address);
+                addresses.values().removeIf(address::equals);
                 storage.close();
             }
         });
@@ -56,8 +59,14 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
         return at(name, address);
     }
 
+    /** The channel to the storage of a node, if it is in use and in another process. */
+    Optional<Channel> channelOf(String name) {
+        return Optional.ofNullable(addresses.get(name)).map(channels::to);
+    }
+
     /** The storage at an address; the name is for messages. */
     private Storage at(String name, String address) {
+        addresses.put(name, address);
         return storages.computeIfAbsent(
                 address, any -> new RemoteStorage(name, channels.to(address), ports.get(), settings));
     }

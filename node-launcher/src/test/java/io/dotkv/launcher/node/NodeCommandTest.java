@@ -133,4 +133,22 @@ class NodeCommandTest {
                 .isInstanceOfAny(ParameterException.class, UsageException.class)
                 .hasMessageContaining("an IPv6 address stands in brackets: [::1]:3001");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--otlp-traces=localhost:4318",
+                "--otlp-traces=http://ann:secret@host",
+                "--trace-ratio=2",
+                "--log-level=loud",
+                "--log-level=info,io.grpc=debug",
+                "--max-requests=0",
+                "--slow-request-ms=-1"
+            })
+    void invalidOptionsOfLogsAndTracesAreRefused(String option) {
+        assertThatThrownBy(() -> settings(option))
+                .isInstanceOf(UsageException.class)
+                .hasMessageStartingWith(option.substring(0, option.indexOf('=')))
+                .hasMessageNotContaining("secret");
+    }
 }

@@ -79,12 +79,14 @@ final class PullReports {
         boolean failed = !ended.trouble().isEmpty();
         // A single failure is usual when the layout changes, or a node restarts.
         if (failed && !failedBefore.add(node) && failing.add(node)) {
-            LOG.warn("Pulling from {} fails: {}. It is retried.", node, ended.trouble());
+            LOG.atWarn()
+                    .addKeyValue("peer", node)
+                    .log("Pulling from {} fails: {}. It is retried.", node, ended.trouble());
         } else if (isComplete && failedBefore.remove(node) && failing.remove(node)) {
-            LOG.info("Pulling from {} works again.", node);
+            LOG.atInfo().addKeyValue("peer", node).log("Pulling from {} works again.", node);
         }
         if (ended.events() > 0) {
-            LOG.info("Pulled {} missing events from {}.", ended.events(), node);
+            LOG.atInfo().addKeyValue("peer", node).log("Pulled {} missing events from {}.", ended.events(), node);
         }
         put(new PeerStatus(
                 node,

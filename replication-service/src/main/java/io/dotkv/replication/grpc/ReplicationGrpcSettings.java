@@ -1,12 +1,13 @@
 package io.dotkv.replication.grpc;
 
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The limits and deadlines of the gRPC service.
  *
- * @param defaultDeadlineNanos how long an operation may take when the client does not say
- * @param maxDeadlineNanos how long it may take at most, whatever the client says
+ * @param defaultDeadlineMillis how long an operation may take when the client does not say; read for each operation
+ * @param maxDeadlineMillis how long it may take at most, whatever the client says
  * @param maxValueBytes the largest value that is taken
  * @param pipelineInFlight how many operations one pipeline may have in flight; more are left waiting with the client
  * @param maxWaitingAnswerBytes how many bytes of answers may wait for the clients of all pipelines to take them; a
@@ -14,15 +15,23 @@ import java.time.Duration;
  * @param isSloppy whether writes are sloppy that do not say whether they are
  */
 public record ReplicationGrpcSettings(
-        long defaultDeadlineNanos,
-        long maxDeadlineNanos,
+        LongSupplier defaultDeadlineMillis,
+        LongSupplier maxDeadlineMillis,
         int maxValueBytes,
         int pipelineInFlight,
         long maxWaitingAnswerBytes,
         boolean isSloppy) {
     /** What a node uses that is told nothing else. */
     public static ReplicationGrpcSettings defaults() {
-        return new ReplicationGrpcSettings(
-                Duration.ofSeconds(5).toNanos(), Duration.ofSeconds(60).toNanos(), 1 << 20, 1024, 32L << 20, false);
+        return new ReplicationGrpcSettings(() -> 5_000, () -> 60_000, 1 << 20, 1024, 32L << 20, false);
+    }
+
+    /** At most {@link #maxDeadlineNanos}. */
+    public long defaultDeadlineNanos() {
+        return Math.min(TimeUnit.MILLISECONDS.toNanos(defaultDeadlineMillis.getAsLong()), maxDeadlineNanos());
+    }
+
+    public long maxDeadlineNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(maxDeadlineMillis.getAsLong());
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.replication.grpc;
 
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.Failure;
+import io.dotkv.replication.Operation;
 import io.dotkv.replication.WriteResult;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.paxos.Result;
@@ -57,7 +58,11 @@ public final class Rpcs {
             }
             try {
                 if (error != null) {
-                    LOG.error("An operation failed with an internal error.", error);
+                    LOG.atError()
+                            .addKeyValue(
+                                    "request_id", operation instanceof Operation.Write write ? write.requestId() : "")
+                            .setCause(error)
+                            .log("An operation failed with an internal error.");
                     throw new FailureException(INTERNAL_ERROR);
                 }
                 answer.done(encode.encode(operation, result));

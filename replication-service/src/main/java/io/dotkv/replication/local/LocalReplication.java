@@ -122,6 +122,23 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
     }
 
+    /** Changes how many requests are coordinated at once. Any thread. */
+    public void limitRequests(long max) {
+        requests.admission().limit(Math.toIntExact(max));
+    }
+
+    /** Changes how many scans are coordinated at once. Any thread. */
+    public void limitScans(long max) {
+        scans.admission().limit(Math.toIntExact(max));
+    }
+
+    /** Changes the read limit of the background scrub, from its next partition on. Any thread. */
+    public void limitScrub(long bytesPerSecond) {
+        if (own != null) {
+            own.limitScrub(bytesPerSecond);
+        }
+    }
+
     /** The linearizable keys. */
     public StrictKeys strict() {
         return strict;

@@ -268,4 +268,9 @@ final class OwnStorage implements RowCheck.Mender {
     private long nowNanos() {
         return ports.clock().monotonicNanos();
     }
+
+    /** Any thread. */
+    void limitScrub(long bytesPerSecond) {
+        ports.scheduler().execute(() -> scrubber.limit(bytesPerSecond));
+    }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.request;
 
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.replication.Operation;
 import io.dotkv.replication.route.Topology;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,8 @@ public final class HeldRequest<T> extends Timers.Alarm {
     private final RequestPorts port;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final long untilNanos;
+    private final Span parent = Span.current();
+    private final Span waiting = parent.child("wait for replicas");
 
     private HeldRequest(
             Operation request,
@@ -56,12 +59,16 @@ public final class HeldRequest<T> extends Timers.Alarm {
     void ring() {
         long nowNanos = port.clock().monotonicNanos();
         if (result.isCancelled()) {
+            waiting.end();
             port.admission().leave(request.sizeBytes());
             port.admission().done();
         } else if (untilNanos - nowNanos <= 0
                 || newest().hasEnough(request)
                 || port.admission().isClosed()) {
-            begin();
+            waiting.end();
+            try (var _ = parent.enter()) {
+                begin();
+            }
         } else {
             port.timers().set(this, nowNanos + LOOK_NANOS);
         }

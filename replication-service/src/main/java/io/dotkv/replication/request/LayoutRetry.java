@@ -1,5 +1,6 @@
 package io.dotkv.replication.request;
 
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.replication.route.Topology;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,8 @@ final class LayoutRetry<T> extends Timers.Alarm {
     private final Otherwise<T> otherwise;
     private final RequestPorts port;
     private final CompletableFuture<T> result;
+    private final Span parent = Span.current();
+    private final Span waiting = parent.child("wait for layout");
     private long lookNanos = FIRST_LOOK_NANOS;
 
     /**
@@ -65,11 +68,15 @@ final class LayoutRetry<T> extends Timers.Alarm {
         boolean isOver =
                 result.isDone() || port.admission().isClosed() || nowNanos + lookNanos - otherwise.deadlineNanos >= 0;
         if (isOver) {
+            waiting.end();
             port.admission().leave(otherwise.sizeBytes);
             result.complete(otherwise.answer.get());
             port.admission().done();
         } else if (isNewer) {
-            begin(newest);
+            waiting.end();
+            try (var _ = parent.enter()) {
+                begin(newest);
+            }
         } else {
             port.timers().set(this, nowNanos + lookNanos);
             lookNanos = Math.min(2 * lookNanos, LONGEST_LOOK_NANOS);

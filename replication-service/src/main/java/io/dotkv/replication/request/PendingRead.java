@@ -38,13 +38,14 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
 
     /** @param session what the answer has to reflect */
     public PendingRead(Operation.Read read, DotSet session, Topology topology, RequestPorts port) {
-        super(port);
+        super("coordinate read", port);
         this.read = read;
         this.session = session;
         this.key = read.key();
         this.deadlineNanos = read.deadlineNanos();
         this.topology = topology;
         PartitionId partition = topology.partitionOf(key);
+        span.set("dotkv.partition", partition.number());
         this.replicas = topology.preferred(partition);
         this.heldOf = new long[replicas.length];
         this.againNanos = port.settings().timing().hedgeNanos();

@@ -16,6 +16,7 @@ import io.dotkv.replication.route.PlainView;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.ScanTargets;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.replication.route.TracedCalls;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.RowPage;
@@ -47,7 +48,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
 
     /** A scan that goes on after a key, or begins after no bytes. */
     public PendingScan(Operation.Scan scan, Bytes after, Topology topology, RequestPorts port) {
-        super(port);
+        super("coordinate scan", port);
         this.scan = scan;
         this.after = after;
         this.topology = topology;
@@ -166,8 +167,9 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 fetch.partitions(),
                 scan.deadlineNanos(),
                 scan.range());
+        ReplicaClient replica = topology.all().get(fetch.node());
         CompletionStage<Outcome<RowPage>> call =
-                topology.all().get(fetch.node()).storage().scan(request);
+                TracedCalls.call("scan", replica.node(), () -> replica.storage().scan(request));
         synchronized (calls) {
             calls.add(call);
         }

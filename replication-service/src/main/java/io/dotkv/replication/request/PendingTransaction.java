@@ -4,6 +4,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.replication.Consistency;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.paxos.Chosen;
@@ -47,6 +48,8 @@ public final class PendingTransaction extends Timers.Alarm {
     private final long heldUntilNanos;
     private final CompletableFuture<Result<Chosen>> result = new CompletableFuture<>();
     private final List<NodeId> avoided = new ArrayList<>();
+    private final Span parent = Span.current();
+    private final Span span = parent.child("coordinate transaction");
     private @Nullable Running running;
     private int attempts;
     private int timeouts;
@@ -64,6 +67,7 @@ public final class PendingTransaction extends Timers.Alarm {
         this.partition = partition;
         this.route = route;
         this.port = port;
+        span.set("dotkv.partition", partition.number());
         long nowNanos = port.clock().monotonicNanos();
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (call.deadlineNanos() - nowNanos) / 2);
     }
@@ -72,6 +76,7 @@ public final class PendingTransaction extends Timers.Alarm {
     public CompletionStage<Result<Chosen>> start() {
         lookIn(call.transaction().isRead() ? port.settings().timing().hedgeNanos() : LOOK_NANOS);
         var _ = result.whenComplete((answer, cancelled) -> {
+            span.end();
             synchronized (this) {
                 isOver = true;
                 port.timers().stop(this);
@@ -161,6 +166,12 @@ public final class PendingTransaction extends Timers.Alarm {
                 proposals += effect instanceof PaxosAttempt.Ask ask && ask.step() instanceof PaxosCall.Propose ? 1 : 0;
             }
         }
+        try (var _ = span.enter()) {
+            carryOut(of, effects);
+        }
+    }
+
+    private void carryOut(Running of, List<PaxosAttempt.Effect> effects) {
         for (PaxosAttempt.Effect effect : effects) {
             switch (effect) {
                 case PaxosAttempt.Ask ask ->
@@ -170,7 +181,7 @@ public final class PendingTransaction extends Timers.Alarm {
                                     new PaxosCall(
                                             of.layout, call.row(), ask.ballot(), ask.step(), call.deadlineNanos()),
                                     outcome -> answered(of, ask, outcome));
-                case PaxosAttempt.Succeed(Chosen chosen) -> result.complete(new Result.Done<>(chosen));
+                case PaxosAttempt.Succeed(Chosen chosen) -> answer(new Result.Done<>(chosen));
                 case PaxosAttempt.Refuse(Failure failure) -> fail(failure);
                 case PaxosAttempt.Retry retry -> retry(retry);
             }
@@ -225,6 +236,13 @@ public final class PendingTransaction extends Timers.Alarm {
         }
         boolean isUnknown = mayBeApplied();
         String outcome = isUnknown ? " It may have been applied. Retry with the same request id, or read the key." : "";
-        result.complete(new Result.Failed<>(new Failure(failure.reason(), failure.message() + outcome), isUnknown));
+        answer(new Result.Failed<>(new Failure(failure.reason(), failure.message() + outcome), isUnknown));
+    }
+
+    private void answer(Result<Chosen> answer) {
+        span.end();
+        try (var _ = parent.enter()) {
+            result.complete(answer);
+        }
     }
 }

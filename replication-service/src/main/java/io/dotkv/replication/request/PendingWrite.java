@@ -41,7 +41,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** @param mutation that of the write, with the dots of its context */
     public PendingWrite(Operation.Write write, Mutation<DotSet> mutation, Topology topology, RequestPorts port) {
-        super(port);
+        super("coordinate write", port);
         this.write = write;
         this.mutation = mutation;
         this.topology = topology;
@@ -49,6 +49,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 port.clock().monotonicNanos() + port.settings().timing().spreadNanos();
         this.spreadUntilNanos = enoughNanos - write.deadlineNanos() > 0 ? enoughNanos : write.deadlineNanos();
         PartitionId partition = topology.partitionOf(write.key());
+        span.set("dotkv.partition", partition.number());
         this.replicas = topology.preferred(partition);
         Candidates candidates = topology.candidates(partition, replicas, write.level());
         this.fallbacks = write.isSloppy() && !candidates.writes().isReachedBy(candidates.reachable())

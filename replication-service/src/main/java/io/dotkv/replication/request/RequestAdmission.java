@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Any thread.
  */
 public final class RequestAdmission {
-    private final int maxRequests;
+    private volatile int maxRequests;
     private final long maxBytes;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -24,6 +24,11 @@ public final class RequestAdmission {
     public RequestAdmission(int maxRequests, long maxBytes) {
         this.maxRequests = maxRequests;
         this.maxBytes = maxBytes;
+    }
+
+    /** Changes the limit on the number of requests. Those that were admitted stay. */
+    public void limit(int max) {
+        maxRequests = max;
     }
 
     /** Lets a request in unless a limit is reached or it is closed; then nothing is counted. */

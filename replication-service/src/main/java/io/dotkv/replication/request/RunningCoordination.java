@@ -1,5 +1,7 @@
 package io.dotkv.replication.request;
 
+import io.dotkv.kernel.trace.Span;
+import io.dotkv.replication.Failure;
 import io.dotkv.replication.route.Topology;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,8 @@ import java.util.function.Supplier;
  */
 abstract class RunningCoordination<E> extends Timers.Alarm {
     final RequestPorts port;
+    final Span span;
+    private final Span parent = Span.current();
     private long heldBytes;
     private int open = 1;
     private boolean answered;
@@ -26,7 +30,9 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
     /** An effect that answers the request, which {@link #closed()} tells, too. */
     interface Reply {}
 
-    RunningCoordination(RequestPorts port) {
+    /** @param name of its span, which ends with the answer */
+    RunningCoordination(String name, RequestPorts port) {
+        this.span = parent.child(name);
         this.port = port;
     }
 
@@ -45,7 +51,10 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
     final <T> void reply(CompletableFuture<T> result, T answer, long sizeBytes) {
         port.timers().stop(this);
         port.admission().leave(sizeBytes);
-        result.complete(answer);
+        span.end();
+        try (var _ = parent.enter()) {
+            result.complete(answer);
+        }
         closed();
     }
 
@@ -66,7 +75,10 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
         }
         port.timers().stop(this);
         port.admission().again();
-        LayoutRetry.reply(topology, begin, otherwise, port, result);
+        span.fail(Failure.Reason.LAYOUT_CHANGED.name());
+        try (var _ = parent.enter()) {
+            LayoutRetry.reply(topology, begin, otherwise, port, result);
+        }
         closed();
     }
 
@@ -76,7 +88,7 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
         synchronized (this) {
             effects = decided(decision);
         }
-        effects.forEach(this::carryOut);
+        carryOutAll(effects);
     }
 
     /** Takes a decision, sets the alarm unless the request is answered by it or was before, and carries it out. */
@@ -88,7 +100,13 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
                 port.timers().set(this, alarmNanos);
             }
         }
-        effects.forEach(this::carryOut);
+        carryOutAll(effects);
+    }
+
+    private void carryOutAll(List<E> effects) {
+        try (var _ = span.enter()) {
+            effects.forEach(this::carryOut);
+        }
     }
 
     private List<E> decided(Supplier<List<E>> decision) {

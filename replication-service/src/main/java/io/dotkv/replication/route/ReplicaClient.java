@@ -167,7 +167,7 @@ public final class ReplicaClient {
 
     public void read(Requests.Read request, Consumer<Outcome<Row>> taker) {
         if (enter(0)) {
-            finish(storage.read(request), 0, taker);
+            finish(TracedCalls.call("read", node, () -> storage.read(request)), 0, taker);
         } else {
             taker.accept(full());
         }
@@ -177,7 +177,7 @@ public final class ReplicaClient {
         long size = bytesOf(request.delta());
         if (enter(size)) {
             appliesBegun.incrementAndGet();
-            finish(storage.apply(request), size, outcome -> {
+            finish(TracedCalls.call("apply", node, () -> storage.apply(request)), size, outcome -> {
                 appliesEnded.incrementAndGet();
                 taker.accept(outcome);
             });
@@ -189,7 +189,7 @@ public final class ReplicaClient {
     public void paxos(PaxosCall call, Consumer<Outcome<PaxosReply>> taker) {
         long size = call.sizeBytes();
         if (enter(size)) {
-            finish(storage.paxos(call), size, taker);
+            finish(TracedCalls.call(TracedCalls.nameOf(call), node, () -> storage.paxos(call)), size, taker);
         } else {
             taker.accept(full());
         }
@@ -199,7 +199,7 @@ public final class ReplicaClient {
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
         long size = bytesOf(request.delta());
         if (enter(size)) {
-            finish(storage.keepHint(request), size, outcome -> {
+            finish(TracedCalls.call("keep hint", node, () -> storage.keepHint(request)), size, outcome -> {
                 if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)
                         && refusal.reason() == Refusal.Reason.NOT_A_FALLBACK) {
                     closedRegistration = Math.max(closedRegistration, request.registration());
@@ -232,7 +232,7 @@ public final class ReplicaClient {
     public void mutate(Requests.Mutate request, MutationListener listener) {
         // Requests are bounded by admission already; this one holds a place only.
         calls.incrementAndGet();
-        storage.mutate(request, listener);
+        TracedCalls.mutate(node, storage, request, listener);
     }
 
     public void mutated() {

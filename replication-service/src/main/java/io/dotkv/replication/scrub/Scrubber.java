@@ -45,11 +45,13 @@ public final class Scrubber {
     private boolean isBackgroundRunning;
     private boolean isOrderRunning;
     private boolean stopped;
+    private long bytesPerSecond;
 
     public Scrubber(ReplicationPorts surroundings, RequestCounters counters, RowCheck.Mender mender) {
         this.surroundings = surroundings;
         this.counters = counters;
         this.mender = mender;
+        this.bytesPerSecond = surroundings.settings().scrub().bytesPerSecond();
         this.schedule = new ScrubSchedule(
                 surroundings.settings().scrub(), surroundings.random().fork());
     }
@@ -57,6 +59,11 @@ public final class Scrubber {
     /** The cluster is this now. */
     public void topology(Topology newer) {
         topology = newer;
+    }
+
+    /** Sets the bytes per second of the background scrub, from its next partition on. */
+    public void limit(long limit) {
+        bytesPerSecond = limit;
     }
 
     public void stop() {
@@ -77,7 +84,7 @@ public final class Scrubber {
                     current,
                     surroundings,
                     mender,
-                    surroundings.settings().scrub().bytesPerSecond(),
+                    bytesPerSecond,
                     () -> !stopped,
                     isFirst(current, partition),
                     new ScrubTally(1));

@@ -15,7 +15,6 @@ import io.dotkv.replication.Operation;
 import io.dotkv.replication.WriteResult;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,13 +38,7 @@ class PipelineTest {
     private final Served served = new Served(
             replication,
             replication,
-            new ReplicationGrpcSettings(
-                    Duration.ofSeconds(5).toNanos(),
-                    Duration.ofSeconds(60).toNanos(),
-                    1 << 20,
-                    IN_FLIGHT,
-                    40_000,
-                    false));
+            new ReplicationGrpcSettings(() -> 5_000, () -> 60_000, 1 << 20, IN_FLIGHT, 40_000, false));
 
     /** The client's side; asks for answers only as the test does. */
     private static final class Client implements ClientResponseObserver<PipelineRequest, PipelineResponse> {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.kernel.testkit.NotedSpan;
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.replication.AgreeingCluster;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.RequestCounters;
@@ -52,6 +54,7 @@ class LayoutRetryTest {
                 known,
                 newest -> {
                     begun.add(newest.placement());
+                    Span.current().child("second try").end();
                     return second;
                 },
                 new LayoutRetry.Otherwise<>(() -> "failed", 10, DEADLINE),
@@ -130,5 +133,18 @@ class LayoutRetryTest {
         time.runFor(20 * MILLIS);
         second.completeExceptionally(new IllegalStateException("defect"));
         assertThat(result).isCompletedExceptionally();
+    }
+
+    @Test
+    void theSecondTryBelongsToTheTraceOfTheFirst() {
+        List<String> notes = new ArrayList<>();
+        try (var _ = new NotedSpan(notes).enter()) {
+            retry();
+        }
+        learnNewerLayout();
+        time.runFor(100 * MILLIS);
+
+        assertThat(notes).startsWith("start wait for layout", "end wait for layout", "start second try");
+        assertThat(Span.current()).isSameAs(Span.NONE);
     }
 }

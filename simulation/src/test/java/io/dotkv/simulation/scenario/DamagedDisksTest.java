@@ -21,6 +21,7 @@ import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.replication.ScrubJob;
 import io.dotkv.replication.ScrubReport;
 import io.dotkv.replication.ScrubResult;
+import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.ScrubSettings;
 import io.dotkv.simulation.ScriptedClient;
@@ -409,5 +410,20 @@ class DamagedDisksTest {
                             ? ((CompletionStage<?>) answer).thenApply(outcome -> change.apply((Outcome<?>) outcome))
                             : answer;
                 });
+    }
+
+    @Test
+    void aNewLimitSlowsTheBackgroundScrubOfARunningNode() {
+        start(new ScrubSettings(10 * SECOND, 1 << 20));
+        LocalReplication slowed = c.node("n1").replication();
+        LocalReplication other = c.node("n2").replication();
+        slowed.limitScrub(1);
+        c.pass(10 * SECOND);
+        long ofSlowed = slowed.status().care().partitionsScrubbed();
+        long ofOther = other.status().care().partitionsScrubbed();
+        c.pass(10 * SECOND);
+
+        assertThat(slowed.status().care().partitionsScrubbed()).isEqualTo(ofSlowed);
+        assertThat(other.status().care().partitionsScrubbed()).isGreaterThan(ofOther);
     }
 }

@@ -43,6 +43,7 @@ import io.dotkv.storage.grpc.exchange.PendingCall;
 import io.dotkv.storage.strict.PaxosCall;
 import io.dotkv.storage.strict.PaxosReply;
 import io.dotkv.wire.Rpc;
+import io.dotkv.wire.TraceHeaders;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -327,7 +328,7 @@ public final class RemoteStorage implements Storage {
                     "there is no stream to the storage at " + peer + "; nothing was sent")));
         }
         return new UnaryReply<M, Outcome<T>>(decode, failure -> StorageStatus.outcome(failure, peer, readOnly))
-                .send(stub, timeoutNanos, rpc, request);
+                .send(TraceHeaders.inCurrentSpan(stub), timeoutNanos, rpc, request);
     }
 
     private <T> Outcome<T> nothing() {

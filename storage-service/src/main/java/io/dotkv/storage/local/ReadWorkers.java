@@ -1,5 +1,6 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.Refusal;
 import io.dotkv.storage.engine.EngineException;
@@ -34,14 +35,21 @@ final class ReadWorkers implements Executor {
      */
     <T> CompletionStage<Outcome<T>> answer(Supplier<Outcome<T>> work) {
         CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
+        Span parent = Span.current();
+        Span queued = parent.child("reader queue");
         try {
             pool.execute(() -> {
+                queued.end();
                 if (!answer.isDone()) {
-                    answer.complete(run(work));
+                    Span working = parent.child("reader work");
+                    Outcome<T> outcome = run(work);
+                    working.end();
+                    answer.complete(outcome);
                 }
             });
         } catch (RejectedExecutionException e) {
             Refusal.Reason reason = pool.isStopped() ? Refusal.Reason.STOPPING : Refusal.Reason.OVERLOADED;
+            queued.fail(reason.name());
             answer.complete(
                     Outcome.refused(new Refusal(reason, 0, "this node has too many queued reads, or is stopping")));
         }

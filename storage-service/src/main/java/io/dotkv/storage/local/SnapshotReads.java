@@ -5,6 +5,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.storage.Digests;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.PartitionClock;
@@ -86,8 +87,13 @@ final class SnapshotReads {
             return refused(refusal);
         }
         CompletableFuture<Outcome<RowPage>> answer = new CompletableFuture<>();
-        Function<List<ShardSnapshot>, CompletionStage<Outcome<RowPage>>> page = frozen -> readers.answer(
-                () -> answer.isCancelled() ? Outcome.refused(state.expired()) : page(state, frozen, request));
+        Span span = Span.current();
+        Function<List<ShardSnapshot>, CompletionStage<Outcome<RowPage>>> page = frozen -> {
+            try (var _ = span.enter()) {
+                return readers.answer(
+                        () -> answer.isCancelled() ? Outcome.refused(state.expired()) : page(state, frozen, request));
+            }
+        };
         var _ = limited(
                         state,
                         scans,

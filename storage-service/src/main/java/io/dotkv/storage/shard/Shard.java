@@ -91,7 +91,8 @@ public final class Shard {
     }
 
     /** Queues a task. It is refused when the queue is full, the shard is stopping, or the engine has failed. */
-    public void submit(Task task) {
+    public void submit(Task submitted) {
+        Task task = TracedTask.of(submitted, queue);
         String failure = engineHealth.failure();
         if (failure != null) {
             task.refused(Refusal.Reason.ENGINE_FAILED, failure);

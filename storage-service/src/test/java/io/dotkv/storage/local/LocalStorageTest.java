@@ -20,6 +20,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.testkit.NotedSpan;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.storage.MutationListener;
 import io.dotkv.storage.Outcome;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -287,5 +289,25 @@ class LocalStorageTest {
         assertThat(description.logRecordsEstimate()).isEqualTo(50);
         assertThat(description.keysEstimate()).isBetween(40L, 60L);
         assertThat(description.diskBytes()).isPositive();
+    }
+
+    @Test
+    void theWaitForTheDiskIsInTheCommitSpan() {
+        List<String> notes = new CopyOnWriteArrayList<>();
+        ann.engine().beforeWrite(() -> notes.add("disk"));
+        try (var _ = new NotedSpan(notes).enter()) {
+            ann.put("cart", "apples");
+        }
+        ann.put("not sampled", "pears");
+
+        assertThat(notes)
+                .containsSubsequence(
+                        "end shard queue",
+                        "start shard compute",
+                        "end shard compute",
+                        "start shard commit",
+                        "disk",
+                        "end shard commit")
+                .containsOnlyOnce("start shard queue");
     }
 }

@@ -4,10 +4,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Information about the process of a storage. Immutable.
+ * Information about the process of a storage.
  *
  * @param version of the program; empty when it is not known
- * @param settings the options that are meant to be the same on all nodes, by name
+ * @param settings the options that are meant to be the same on all nodes, by name; can be a view of values that change
  */
 public record ProcessInfo(String version, SortedMap<String, String> settings) {
     public static final ProcessInfo UNKNOWN = new ProcessInfo("", new TreeMap<>());

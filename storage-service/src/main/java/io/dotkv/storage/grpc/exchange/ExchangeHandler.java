@@ -1,6 +1,8 @@
 package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.trace.Span;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
@@ -14,6 +16,7 @@ import io.dotkv.wire.SerialTask;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -131,8 +134,14 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
         int size = call.getSerializedSize();
         callsInWork.incrementAndGet();
         bytes.addAndGet(size);
-        ExchangeReply answer = new ExchangeReply(this, call.getId(), size);
-        try {
+        Span span = call.getTraceparent().isEmpty()
+                ? Span.NONE
+                : ports.tracer()
+                        .resume(
+                                "serve " + call.getRequestCase().name().toLowerCase(Locale.ROOT),
+                                new TraceContext(call.getTraceparent(), call.getTracestate()));
+        ExchangeReply answer = new ExchangeReply(this, call.getId(), size, span);
+        try (var _ = span.enter()) {
             switch (call.getRequestCase()) {
                 case READ ->
                     storage.read(StorageRequestCodec.decode(

@@ -197,7 +197,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
             }
             ExchangeSession former = session;
             if (former == null) {
-                LOG.info("The stream to the storage at {} is open.", peer);
+                LOG.atInfo().addKeyValue("peer", peer).log("The stream to the storage at {} is open.", peer);
             } else {
                 retired.add(former);
             }
@@ -233,7 +233,9 @@ public final class ExchangeLink implements ExchangeSession.Owner {
 
     private void reportAbsence(String why) {
         if (absence.isToBeTold(ports.clock().monotonicNanos())) {
-            LOG.info("No stream to the storage at {}; retrying. Reason: {}", peer, why);
+            LOG.atInfo()
+                    .addKeyValue("peer", peer)
+                    .log("No stream to the storage at {}; retrying. Reason: {}", peer, why);
         }
     }
 

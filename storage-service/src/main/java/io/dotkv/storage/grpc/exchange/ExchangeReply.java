@@ -2,6 +2,7 @@ package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.proto.storage.v1.Applied;
 import io.dotkv.proto.storage.v1.Lost;
 import io.dotkv.proto.storage.v1.Reply;
@@ -26,11 +27,13 @@ final class ExchangeReply {
     private final ExchangeHandler stream;
     private final long id;
     private final int sizeOfCall;
+    private final Span span;
 
-    ExchangeReply(ExchangeHandler stream, long id, int sizeOfCall) {
+    ExchangeReply(ExchangeHandler stream, long id, int sizeOfCall, Span span) {
         this.stream = stream;
         this.id = id;
         this.sizeOfCall = sizeOfCall;
+        this.span = span;
     }
 
     void ofRead(@Nullable Outcome<Row> outcome, @Nullable Throwable failure) {
@@ -109,10 +112,12 @@ final class ExchangeReply {
     }
 
     private void refused(Refusal refusal) {
+        span.fail(refusal.reason().name());
         last(reply().setRefusal(StorageAnswerCodec.encode(refusal)).build());
     }
 
     private void lost(String why) {
+        span.fail("UNKNOWN");
         last(reply().setLost(Lost.newBuilder().setDetail(why)).build());
     }
 
@@ -121,6 +126,7 @@ final class ExchangeReply {
     }
 
     private void last(Reply reply) {
+        span.end();
         stream.lastReply(reply, sizeOfCall);
     }
 

@@ -2,6 +2,8 @@ package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.trace.Span;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.MutationListener;
@@ -30,6 +32,7 @@ public abstract sealed class PendingCall {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
 
     private final long deadlineNanos;
+    private final TraceContext trace;
     private long id;
     private long preparedNanos;
     private @Nullable Call message;
@@ -41,11 +44,17 @@ public abstract sealed class PendingCall {
 
     private PendingCall(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
+        this.trace = Span.current().context();
+    }
+
+    private PendingCall(PendingCall former, boolean handedOver) {
+        deadlineNanos = former.deadlineNanos;
+        trace = former.trace;
+        this.handedOver = handedOver;
     }
 
     private PendingCall(PendingCall former) {
-        deadlineNanos = former.deadlineNanos;
-        handedOver = former.handedOver;
+        this(former, former.handedOver);
     }
 
     public static Single<Requests.Read, Row> read(Requests.Read request) {
@@ -75,7 +84,9 @@ public abstract sealed class PendingCall {
 
     /** Makes the message that carries the call, once the call has its id. */
     final void prepare(long nowNanos) {
-        message = encode(Call.newBuilder().setId(id), nowNanos).build();
+        Call.Builder call =
+                Call.newBuilder().setId(id).setTraceparent(trace.traceparent()).setTracestate(trace.tracestate());
+        message = encode(call, nowNanos).build();
         preparedNanos = nowNanos;
     }
 
@@ -242,6 +253,12 @@ public abstract sealed class PendingCall {
             this.listener = listener;
         }
 
+        private OfMutate(OfMutate former) {
+            super(former, false);
+            request = former.request;
+            listener = former.listener;
+        }
+
         @Override
         Call.Builder encode(Call.Builder call, long nowNanos) {
             return call.setMutate(StorageRequestCodec.encode(request, nowNanos));
@@ -250,7 +267,7 @@ public abstract sealed class PendingCall {
         @Override
         @Nullable
         PendingCall moved() {
-            return mayMove() ? new OfMutate(request, listener) : null;
+            return mayMove() ? new OfMutate(this) : null;
         }
 
         @Override
@@ -307,7 +324,10 @@ public abstract sealed class PendingCall {
             try {
                 telling.run();
             } catch (RuntimeException e) {
-                LOG.error("The listener of mutation {} failed.", request.requestId(), e);
+                LOG.atError()
+                        .addKeyValue("request_id", request.requestId())
+                        .setCause(e)
+                        .log("The listener of a mutation failed.");
             }
         }
     }
