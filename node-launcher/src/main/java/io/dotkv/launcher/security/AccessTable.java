@@ -1,5 +1,6 @@
 package io.dotkv.launcher.security;
 
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import static io.dotkv.launcher.security.AccessLevel.ADMIN;
 import static io.dotkv.launcher.security.AccessLevel.ANYONE;
 import static io.dotkv.launcher.security.AccessLevel.NODE;
@@ -207,7 +208,7 @@ final class AccessTable {
         rule(NODE, ClusterServiceGrpc.getFormMethod(), (request, check) -> check.sentBy(request.getFormer()));
     }
 
-    private void administration() {
+    private void administration() { allow(USER, NodeServiceGrpc.getGetTraceMethod()); allow(OPERATE, NodeServiceGrpc.getGetConfigMethod()); allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(ANYONE, SecurityServiceGrpc.getJoinMethod());
         allow(USER, SecurityServiceGrpc.getWhoAmIMethod());
         allow(OPERATE, SecurityServiceGrpc.getGetStatusMethod());

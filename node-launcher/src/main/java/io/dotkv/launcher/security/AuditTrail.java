@@ -28,7 +28,7 @@ final class AuditTrail implements AutoCloseable {
     private static final int MAX_REQUEST_CHARACTERS = 2_000;
 
     /** The requests of these packages have no values of keys. */
-    private static final Pattern WITHOUT_VALUES = Pattern.compile("dotkv\\.(cluster|security|config)\\..*");
+    private static final Pattern WITHOUT_VALUES = Pattern.compile("dotkv\\.(cluster|security|node)\\..*");
 
     /** Also in fields that are not meant for them: a secret may be pasted in place of an id. */
     private static final Pattern SECRETS = Pattern.compile("dotkv_[\\w-]{43}|(?<=[0-9a-f]{16})[0-9a-f]{48}");
