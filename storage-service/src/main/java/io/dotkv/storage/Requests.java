@@ -91,9 +91,24 @@ public final class Requests {
      * @param wallMillis its wall time, or 0. Values are removed when they have expired for a majority
      */
     public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis) {
+        /** No node has this number, so the pull is not recorded as the progress of a peer. */
+        private static final int BACKUP = Integer.MAX_VALUE;
+
         /** A pull that does not tell the time. */
         public Pull(long placement, int node, List<PartitionClock> clocks) {
             this(placement, node, clocks, 0);
+        }
+
+        /** Asks for all rows of a partition from one snapshot. It changes nothing at the replica. */
+        public static Pull ofBackup(long placement, PartitionId partition) {
+            return new Pull(
+                    placement,
+                    BACKUP,
+                    List.of(new PartitionClock(partition, DotSet.EMPTY, "backup", false, List.of())));
+        }
+
+        public boolean isOfBackup() {
+            return node == BACKUP;
         }
     }
 

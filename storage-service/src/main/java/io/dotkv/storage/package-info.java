@@ -45,6 +45,7 @@
  * <li><b>Feeds.</b> {@link io.dotkv.storage.feed.FeedFilter}, {@link io.dotkv.storage.feed.FeedPosition},
  *   {@link io.dotkv.storage.feed.FeedPage}, {@link io.dotkv.storage.feed.KeyChange},
  *   {@link io.dotkv.storage.feed.Retention}.
+ * <li><b>Backups.</b> {@link io.dotkv.storage.grpc.codec.AlgebraCodec} encodes their leaves and clocks.
  * </ol>
  *
  * <p>Inside, {@code AssignedReplicas} holds the {@code StorageState}. Writes wait for a shard

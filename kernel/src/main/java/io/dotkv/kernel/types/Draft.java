@@ -35,6 +35,7 @@ public final class Draft {
     private final List<Leaf> replaced = new ArrayList<>();
     private final List<Leaf> made = new ArrayList<>();
     private ExactContext.Dead dead = ExactContext.Dead.NONE;
+    private DotSet alsoCovered = DotSet.EMPTY;
     private long next;
     private long expiresMillis;
     private long wallMillis;
@@ -115,6 +116,21 @@ public final class Draft {
         }
     }
 
+    /** Replaces all leaves by those of a backup. */
+    void restore(TypeChange.Restore restore) throws ImpossibleChangeException {
+        if (!restore.seen().containsAll(Row.dotsOf(kept))) {
+            throw new ImpossibleChangeException("the key was written during its restore");
+        }
+        replaced.addAll(kept);
+        kept.clear();
+        made.clear();
+        dead = ExactContext.Dead.SEEN;
+        alsoCovered = restore.seen();
+        for (Leaf leaf : restore.leaves()) {
+            made.add(new Leaf(new Dot(actor, next++), leaf.path(), leaf.time(), leaf.payload(), leaf.expiresMillis()));
+        }
+    }
+
     /** Removes what the context covers. */
     void remove(ExactContext covered) {
         kept.removeIf(leaf -> covered.part().holds(leaf) && replaced.add(leaf));
@@ -138,7 +154,7 @@ public final class Draft {
         for (long counter = first; counter < next; counter++) {
             events.add(new Dot(actor, counter));
         }
-        DotSet context = covered.union(Row.dotsOf(replaced)).union(DotSet.of(events));
+        DotSet context = covered.union(alsoCovered).union(Row.dotsOf(replaced)).union(DotSet.of(events));
         return new Delta(key, made, context, events);
     }
 }

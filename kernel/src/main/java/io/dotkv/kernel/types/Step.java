@@ -1,6 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
 import java.util.Locale;
 
 /**
@@ -28,6 +29,7 @@ public record Step(Place place, TypeChange change) {
             case TypeChange.Switch flag -> type == DataType.ENABLE_WINS_FLAG || type == DataType.DISABLE_WINS_FLAG;
             case TypeChange.Clear clear -> true;
             case TypeChange.Renew renew -> type == DataType.REGISTER;
+            case TypeChange.Restore restore -> type == DataType.REGISTER;
         };
     }
 
@@ -47,6 +49,9 @@ public record Step(Place place, TypeChange change) {
                     case TypeChange.Switch flag -> 0;
                     case TypeChange.Clear clear -> 0;
                     case TypeChange.Renew renew -> 0;
+                    case TypeChange.Restore restore ->
+                        Leaf.sizeBytes(restore.leaves())
+                                + 64L * restore.leaves().size();
                 };
     }
 
@@ -72,6 +77,7 @@ public record Step(Place place, TypeChange change) {
                 }
             }
             case TypeChange.Renew renew -> draft.renew();
+            case TypeChange.Restore restore -> draft.restore(restore);
             case TypeChange.Clear clear -> draft.remove(ExactContext.seen(Place.at(place.path())));
         }
     }

@@ -1,6 +1,9 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import java.util.List;
 
 /** A change of a place. */
 public sealed interface TypeChange {
@@ -35,4 +38,19 @@ public sealed interface TypeChange {
 
     /** Writes all leaves of the key again, with the expiry of the update. */
     record Renew() implements TypeChange {}
+
+    /**
+     * Replaces everything under the key by leaves of a backup. They keep their order, times and expiries, and get new
+     * dots.
+     *
+     * @param seen the context of a read of the key. The change is refused if the key has got another leaf since
+     */
+    record Restore(List<Leaf> leaves, DotSet seen) implements TypeChange {
+        public Restore {
+            leaves = List.copyOf(leaves);
+            if (leaves.isEmpty()) {
+                throw new IllegalArgumentException("a restored row has at least one leaf");
+            }
+        }
+    }
 }

@@ -38,6 +38,11 @@ public record Update(List<Step> steps, long expiresMillis) {
         return steps.getFirst().change() instanceof TypeChange.Renew;
     }
 
+    /** Whether it writes a row of a backup. */
+    public boolean isRestore() {
+        return steps.getFirst().change() instanceof TypeChange.Restore;
+    }
+
     /** About how many bytes it has. */
     public long sizeBytes() {
         long size = 0;

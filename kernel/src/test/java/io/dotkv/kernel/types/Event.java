@@ -25,6 +25,7 @@ record Event(int number, Step step, Dot dot, HybridTime time, long amount, BitSe
             case TypeChange.Remove remove -> step.place().type() == DataType.REMOVE_WINS_SET;
             case TypeChange.Switch flag -> flag.on() == (step.place().type() == DataType.ENABLE_WINS_FLAG);
             case TypeChange.Renew renew -> throw new AssertionError("renewals are not drawn");
+            case TypeChange.Restore restore -> throw new AssertionError("restores are not drawn");
             case TypeChange.Clear clear -> false;
         };
     }
@@ -64,6 +65,7 @@ record Event(int number, Step step, Dot dot, HybridTime time, long amount, BitSe
             case TypeChange.Increase increase -> Bytes.EMPTY;
             case TypeChange.Switch flag -> Bytes.EMPTY;
             case TypeChange.Renew renew -> throw new AssertionError("renewals are not drawn");
+            case TypeChange.Restore restore -> throw new AssertionError("restores are not drawn");
             case TypeChange.Clear clear -> Bytes.EMPTY;
         };
     }
@@ -78,6 +80,7 @@ record Event(int number, Step step, Dot dot, HybridTime time, long amount, BitSe
             case TypeChange.Remove remove -> true;
             case TypeChange.Switch flag -> flag.on() != (step.place().type() == DataType.ENABLE_WINS_FLAG);
             case TypeChange.Renew renew -> throw new AssertionError("renewals are not drawn");
+            case TypeChange.Restore restore -> throw new AssertionError("restores are not drawn");
             case TypeChange.Clear clear -> true;
         };
     }

@@ -56,6 +56,7 @@ public final class TraceText {
         return update.steps().stream()
                 .map(step -> switch (step.change()) {
                     case TypeChange.Renew renew -> "renew";
+                    case TypeChange.Restore restore -> "restore";
                     case TypeChange.Increase(long amount) -> "+" + amount;
                     case TypeChange.Add(Bytes element) -> "add " + of(element);
                     case TypeChange.Remove(Bytes element) -> "remove " + of(element);

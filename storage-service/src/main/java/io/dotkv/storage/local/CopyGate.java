@@ -69,7 +69,7 @@ final class CopyGate {
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
         Map<PartitionId, PartitionClock> copying = new LinkedHashMap<>();
         request.clocks().stream()
-                .filter(theirs -> !theirs.voting())
+                .filter(theirs -> !theirs.voting() && !request.isOfBackup())
                 .forEach(theirs -> copying.put(theirs.partition(), theirs));
         return message -> {
             PartitionClock theirs = copying.get(message.partition());

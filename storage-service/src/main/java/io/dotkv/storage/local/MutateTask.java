@@ -39,7 +39,8 @@ final class MutateTask implements Task {
     /**
      * Whether the event goes out only when it is durable. That of an earlier try does, since it goes with its whole
      * row. And an addition does: its leaf has the additions before it, and if it were lost here and came back by
-     * others, nobody would know what this try had added, to give it back when another try counts.
+     * others, nobody would know what this try had added, to give it back when another try counts. A restored row
+     * does, so that no replica has it unless this one refuses a second try.
      */
     private boolean durableFirst;
 
@@ -79,7 +80,7 @@ final class MutateTask implements Task {
                 return refused(state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold"));
             }
             stamped = known.isEmpty() ? mutate(name) : replica.repeat(known, request.key());
-            durableFirst = !known.isEmpty() || addsToCounter();
+            durableFirst = !known.isEmpty() || mustNotRepeat();
             return replica;
         } catch (DamagedRowException e) {
             quarantine.note(e.key());
@@ -89,9 +90,9 @@ final class MutateTask implements Task {
         }
     }
 
-    private boolean addsToCounter() {
+    private boolean mustNotRepeat() {
         return request.mutation() instanceof Mutation.Typed<DotSet>(Update update)
-                && !Addition.of(update).isEmpty();
+                && (update.isRestore() || !Addition.of(update).isEmpty());
     }
 
     private StampedWrite mutate(@Nullable WriteId name) throws DamagedRowException, ImpossibleChangeException {

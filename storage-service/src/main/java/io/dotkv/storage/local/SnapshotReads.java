@@ -229,7 +229,7 @@ final class SnapshotReads {
                 () -> withSnapshots(state, List.copyOf(clocks.keySet()), frozen -> {
                     PullSession session = new PullSession(
                             unavailable,
-                            answers(state, frozen, clocks),
+                            answers(state, frozen, clocks, request.isOfBackup()),
                             taker,
                             readers,
                             new PullSession.Patience(timer, TAKER_NANOS));
@@ -251,7 +251,7 @@ final class SnapshotReads {
      * all.
      */
     private List<Supplier<PullAnswer>> answers(
-            StorageState state, List<ShardSnapshot> frozen, Map<Replica, PartitionClock> clocks) {
+            StorageState state, List<ShardSnapshot> frozen, Map<Replica, PartitionClock> clocks, boolean isOfBackup) {
         List<Supplier<PullAnswer>> answers = new ArrayList<>();
         for (ShardSnapshot each : frozen) {
             each.readings().forEach((replica, reading) -> {
@@ -259,8 +259,11 @@ final class SnapshotReads {
                 if (theirs != null && !(theirs.voting() && theirs.complete().containsAll(reading.clock()))) {
                     PullAnswer.Sender sender =
                             PullAnswer.Sender.of(state.assignment().nodeNumber(), reading);
-                    answers.add(() -> new PullAnswer(each.snapshot(), sender, theirs, newId(), quarantine::note)
-                            .inBatchesOf(replica.settings().pullBytes()));
+                    answers.add(() -> {
+                        PullAnswer answer = new PullAnswer(each.snapshot(), sender, theirs, newId(), quarantine::note)
+                                .inBatchesOf(replica.settings().pullBytes());
+                        return isOfBackup ? answer.asSnapshot() : answer;
+                    });
                 }
             });
         }

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread, the shard's.
  */
 public final class GroupProposer {
-    /** Groups that are created in an epoch begin at so many versions times the epoch. */
-    private static final long VERSIONS_OF_EPOCH = 1_000_000_000L;
-
     private final RowWriter rows;
     private final BallotPromise promise = new BallotPromise();
     private PartitionBallot ballot = PartitionBallot.NONE;
@@ -76,7 +73,7 @@ public final class GroupProposer {
         long nowMillis = monotonicMillis(clock);
         Group before = newest.isPresent()
                 ? newest.get().groupAt(own, wallMillis, nowMillis)
-                : Group.empty(Math.max(ballot.epoch() * VERSIONS_OF_EPOCH, promise.deletedVersion()));
+                : Group.empty(Math.max(ballot.epoch() * Group.VERSIONS_OF_EPOCH, promise.deletedVersion()));
         Group after = step.transaction().isRead() ? before : before.apply(step.transaction(), step.id());
         if (stored.leaves().size() == 1 && newest.isPresent() && isOwn(newest.get(), after.version())) {
             rows.staging().holds(stored);
@@ -135,7 +132,7 @@ public final class GroupProposer {
         if (!isEmpty
                 || !ballot.equals(call.ballot())
                 || !rows.clock().containsAll(step.drained())
-                || step.version() >= (ballot.epoch() + 1) * VERSIONS_OF_EPOCH) {
+                || step.version() >= (ballot.epoch() + 1) * Group.VERSIONS_OF_EPOCH) {
             return new PaxosReply.Rejected(promise.ballot());
         }
         promise.deleted(step.version());

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.IdentifiedWrite;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.PartitionClock.ResumePoint;
@@ -64,7 +65,7 @@ public final class PullAnswer {
     private int batchBytes = ReplicaSettings.PULL_BYTES;
     private final TreeMap<Key, List<Dot>> missing = new TreeMap<>();
     private final Map<Dot, WriteId> names = new HashMap<>();
-    private final WriteIdCursor unloggedNames;
+    private WriteIdCursor unloggedNames;
     private DotSet need;
     private boolean full;
     private Bytes sentUpTo = Bytes.EMPTY;
@@ -119,6 +120,15 @@ public final class PullAnswer {
             need = since;
             sentUpTo = point.after();
         }
+    }
+
+    /** Sends all rows in the order of their keys, and no names. */
+    public PullAnswer asSnapshot() {
+        full = true;
+        need = DotSet.EMPTY;
+        sentUpTo = Bytes.EMPTY;
+        unloggedNames = new WriteIdCursor(view, store.keys(), DotSet.EMPTY);
+        return this;
     }
 
     /** Ends each message after so many bytes of rows. */
@@ -199,6 +209,7 @@ public final class PullAnswer {
         }
         IdentifiedWrite last = named.isEmpty() ? null : named.getLast();
         if (last != null
+                && last.count() < Update.MAX_STEPS
                 && last.name().equals(name)
                 && last.first().actor().equals(dot.actor())
                 && last.first().counter() + last.count() == dot.counter()) {

@@ -287,7 +287,10 @@ public final class Replica {
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
         Draft draft = update.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
-        settings.keyLimits().check(before.leaves(), draft.leaves());
+        // Concurrent writes can have made a row of a backup larger than the limits.
+        if (!update.isRestore()) {
+            settings.keyLimits().check(before.leaves(), draft.leaves());
+        }
         StampedWrite made = join(draft.delta(), before, time, name);
         if (name != null) {
             // What is gone here may have been replaced by a try that this one has replaced.

@@ -29,6 +29,9 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
     /** Of all keys and values together. */
     public static final int MAX_BYTES = 2 << 20;
 
+    /** Groups that are created in an epoch begin at so many versions times the epoch. */
+    public static final long VERSIONS_OF_EPOCH = 1_000_000_000L;
+
     static final int MAX_RECEIPTS = 4096;
 
     /**

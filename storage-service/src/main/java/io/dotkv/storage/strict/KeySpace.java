@@ -10,7 +10,8 @@ public enum KeySpace {
     SEQUENCES('n'),
     LEASES('e'),
     LOCKS('l'),
-    CONSUMERS('c');
+    CONSUMERS('c'),
+    RESTORES('r');
 
     /** The most bytes of a strict key. */
     public static final int MAX_KEY_BYTES = 4000;

@@ -2,17 +2,31 @@ package io.dotkv.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Place;
+import io.dotkv.kernel.types.Step;
+import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.storage.PullMessage;
 import io.dotkv.storage.Refusal;
+import io.dotkv.storage.WriteId;
+import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PullAnswerTest {
     private static final EngineKeys KEYS = new PartitionStore(Peer.PARTITION).keys();
@@ -176,5 +190,24 @@ class PullAnswerTest {
                 .filter(PullMessage.Rows.class::isInstance)
                 .flatMap(message -> ((PullMessage.Rows) message).deltas().stream())
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1000})
+    void aRestoredRowWithMoreLeavesThanAnUpdateHasStepsCanBePulled(int retention) throws MalformedException {
+        Peer source = new Peer(3, 2, retention);
+        Key key = Key.of("k");
+        List<Leaf> leaves = IntStream.rangeClosed(1, 600)
+                .mapToObj(counter -> new Leaf(
+                        new Dot(new Actor(9, 9), counter), Bytes.EMPTY, HybridTime.ZERO, Bytes.utf8("v" + counter)))
+                .toList();
+        source.update(key, new Step(Place.PLAIN, new TypeChange.Restore(leaves, DotSet.EMPTY)), WriteId.of("id", key));
+
+        for (PullMessage message : source.answer(ben.asking())) {
+            ben.absorb(PullCodec.decode(PullCodec.encode(message)));
+        }
+
+        assertThat(ben.values("k")).hasSize(600);
+        assertThat(ben.clock()).isEqualTo(DotSet.upTo(source.actor(), 600));
     }
 }

@@ -123,6 +123,7 @@ public final class ClientUpdateCodec {
             case TypeChange.PutBeside put -> throw misfit(put);
             case TypeChange.Increase increase -> throw misfit(increase);
             case TypeChange.Renew renew -> throw misfit(renew);
+            case TypeChange.Restore restore -> throw misfit(restore);
             case TypeChange.Switch flag -> throw misfit(flag);
         }
     }

@@ -209,7 +209,7 @@ public final class AlgebraCodec {
         }
     }
 
-    private static io.dotkv.proto.storage.v1.Leaf encode(Leaf leaf) {
+    public static io.dotkv.proto.storage.v1.Leaf encode(Leaf leaf) {
         return io.dotkv.proto.storage.v1.Leaf.newBuilder()
                 .setDot(encode(leaf.dot()))
                 .setPath(encode(leaf.path()))
@@ -219,7 +219,7 @@ public final class AlgebraCodec {
                 .build();
     }
 
-    private static List<Leaf> decodeLeaves(List<io.dotkv.proto.storage.v1.Leaf> messages) throws MalformedException {
+    public static List<Leaf> decodeLeaves(List<io.dotkv.proto.storage.v1.Leaf> messages) throws MalformedException {
         List<Leaf> leaves = new ArrayList<>(messages.size());
         for (var leaf : messages) {
             leaves.add(new Leaf(

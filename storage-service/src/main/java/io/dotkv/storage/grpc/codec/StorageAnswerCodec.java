@@ -104,8 +104,10 @@ public final class StorageAnswerCodec {
             return List.of(first);
         }
         int count = assigned.getDots();
-        if (count < 0 || count > Update.MAX_STEPS || first.counter() > Long.MAX_VALUE - Update.MAX_STEPS - 1) {
-            throw new MalformedException("a mutation takes at most " + Update.MAX_STEPS + " dots, not "
+        // A restored row takes a dot for each of its leaves.
+        int most = Math.max(Update.MAX_STEPS, assigned.getRow().getLeavesCount());
+        if (count < 0 || count > most || first.counter() > Long.MAX_VALUE - most - 1) {
+            throw new MalformedException("a mutation takes at most " + most + " dots, not "
                     + Integer.toUnsignedString(count) + " from " + first + " on");
         }
         List<Dot> dots = new ArrayList<>(count);

@@ -2,6 +2,8 @@ package io.dotkv.storage.grpc.codec;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
@@ -38,6 +40,8 @@ final class StorageUpdateCodec {
             case TypeChange.Switch flag -> message.setSwitchOn(flag.on());
             case TypeChange.Clear clear -> message.setClear(true);
             case TypeChange.Renew renew -> message.setRenew(true);
+            case TypeChange.Restore restore ->
+                message.setRestore(AlgebraCodec.encode(new Row(restore.leaves(), restore.seen())));
         }
         return message.build();
     }
@@ -78,6 +82,10 @@ final class StorageUpdateCodec {
             case REMOVE -> new TypeChange.Remove(AlgebraCodec.decode(step.getRemove()));
             case SWITCH_ON -> new TypeChange.Switch(step.getSwitchOn());
             case RENEW -> new TypeChange.Renew();
+            case RESTORE ->
+                new TypeChange.Restore(
+                        new Row(AlgebraCodec.decodeLeaves(step.getRestore().getLeavesList()), DotSet.EMPTY).leaves(),
+                        AlgebraCodec.decode(step.getRestore().getContext()));
             case CLEAR -> {
                 if (!step.getClear()) {
                     throw new MalformedException("a step clears, or does something else");

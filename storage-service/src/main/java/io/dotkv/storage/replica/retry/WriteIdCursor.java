@@ -2,6 +2,7 @@ package io.dotkv.storage.replica.retry;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.IdentifiedWrite;
 import io.dotkv.storage.WriteId;
 import io.dotkv.storage.engine.Cursor;
@@ -46,8 +47,7 @@ public final class WriteIdCursor {
                 for (WriteRecord.Try each : record.tries()) {
                     if (!record.key().isEmpty() && isWanted(each)) {
                         WriteId name = EngineKeys.idOfWrite(records.key());
-                        names.add(new IdentifiedWrite(
-                                Optional.of(name), Optional.of(new Key(record.key())), each.dot(0), each.length()));
+                        addNames(names, name, new Key(record.key()), each);
                         left -= NAME_BYTES + record.key().length();
                     }
                 }
@@ -60,5 +60,16 @@ public final class WriteIdCursor {
 
     private boolean isWanted(WriteRecord.Try each) {
         return each.dots().stream().anyMatch(events::contains);
+    }
+
+    /** A restored row can have more events than one name in a message may have. */
+    private static void addNames(List<IdentifiedWrite> names, WriteId name, Key key, WriteRecord.Try each) {
+        for (int step = 0; step < each.length(); step += Update.MAX_STEPS) {
+            names.add(new IdentifiedWrite(
+                    Optional.of(name),
+                    Optional.of(key),
+                    each.dot(step),
+                    Math.min(Update.MAX_STEPS, each.length() - step)));
+        }
     }
 }
