@@ -33,6 +33,8 @@
  * <li><b>Feeds.</b> {@link io.dotkv.replication.feed.Feeds}, {@link io.dotkv.replication.feed.Watch},
  *   {@link io.dotkv.replication.feed.Feed}, {@link io.dotkv.replication.feed.FeedBatch}, served by
  *   {@link io.dotkv.replication.grpc.feed.FeedGrpcService}.
+ * <li><b>Backups.</b> {@link io.dotkv.replication.backup.Backups}, served by
+ *   {@link io.dotkv.replication.grpc.backup.BackupGrpcService}.
  * </ol>
  */
 @NullMarked

@@ -26,6 +26,7 @@ import io.dotkv.replication.grpc.GrpcPullPrompt;
 import io.dotkv.replication.grpc.LayoutHeader;
 import io.dotkv.replication.grpc.ReplicationGrpcService;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.grpc.backup.BackupGrpcService;
 import io.dotkv.replication.grpc.codec.RequestIds;
 import io.dotkv.replication.grpc.feed.FeedGrpcService;
 import io.dotkv.replication.grpc.strict.LockGrpcService;
@@ -252,6 +253,7 @@ final class Layers {
         services.add(() -> ServerInterceptors.intercept(service, header, layout));
         services.add(new StrictGrpcService(local.strict(), ports.clock(), rpcs));
         services.add(new LockGrpcService(local.strict(), ports.clock(), rpcs));
+        services.add(new BackupGrpcService(local.backups(), ports.clock(), rpcs));
         services.add(new FeedGrpcService(local.feeds(), ports.clock(), ports.scheduler(), rpcs));
     }
 

@@ -14,6 +14,7 @@ import io.dotkv.launcher.pause.HeldCalls;
 import io.dotkv.launcher.pause.ProcessPauses;
 import io.dotkv.launcher.pause.WatchedConnections;
 import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
@@ -66,6 +67,7 @@ final class NodeServer {
             ReplicationServiceGrpc.SERVICE_NAME,
             StrictServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME,
+            BackupServiceGrpc.SERVICE_NAME,
             FeedServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager health = new HealthStatusManager();

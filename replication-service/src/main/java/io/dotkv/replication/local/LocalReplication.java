@@ -18,6 +18,7 @@ import io.dotkv.replication.ScrubJob;
 import io.dotkv.replication.ScrubListener;
 import io.dotkv.replication.ScrubResult;
 import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.hint.FallbackProposer;
 import io.dotkv.replication.ports.PullPrompt;
@@ -142,6 +143,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
     /** The linearizable keys. */
     public StrictKeys strict() {
         return strict;
+    }
+
+    /** Backups and restores. */
+    public Backups backups() {
+        return new Backups(requests, strict);
     }
 
     /** The change feeds. */

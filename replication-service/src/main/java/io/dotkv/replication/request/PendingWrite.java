@@ -3,6 +3,7 @@ package io.dotkv.replication.request;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.Operation;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The shell of one {@link WriteCoordination}. */
 public final class PendingWrite extends RunningCoordination<WriteEffect> implements MutationListener {
@@ -38,6 +40,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
     private volatile int coordinator;
     private volatile boolean givenUp;
+    private volatile @Nullable NodeId onlyCoordinator;
 
     /** @param mutation that of the write, with the dots of its context */
     public PendingWrite(Operation.Write write, Mutation<DotSet> mutation, Topology topology, RequestPorts port) {
@@ -153,9 +156,23 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private CompletionStage<WriteResult> beginAgain(Topology newer, WriteResult failed) {
         PendingWrite again = new PendingWrite(write, mutation, newer, port);
         StampedWrite made = coordination.assignment();
+        NodeId only = onlyCoordinator;
+        if (only != null && made == null) {
+            return again.startAt(only);
+        }
         return made != null && failed instanceof WriteResult.Unknown unknown
                 ? again.start(() -> again.coordination.goOn(made, unknown.acknowledgedBy()))
                 : mutation.dependsOnState() ? again.startAfterRead() : again.start();
+    }
+
+    /** Begins a write that only the replica of this node may coordinate. */
+    public CompletionStage<WriteResult> startAt(NodeId node) {
+        onlyCoordinator = node;
+        long eligible = IntStream.range(0, replicas.length)
+                .filter(index -> replicas[index].node().equals(node))
+                .mapToLong(index -> 1L << index)
+                .sum();
+        return start(() -> coordination.startAt(eligible));
     }
 
     /** The replica that is asked to coordinate. */

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Locks and elections. A lock is a group with one key for each holder that it allows. The key names a lease, and is
- * free when that has ended. The version of the key is the fencing token.
+ * free when that has ended. The version of the key is the fencing token, plus an offset in a restored cluster.
  *
  * <p>Any thread.
  */
@@ -30,6 +31,9 @@ public final class Locks {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The row of the number that is added to versions to make tokens. A restore raises it. */
+    public static final Key TOKEN_OFFSET = KeySpace.RESTORES.row(Bytes.utf8("tokens"));
+
     private final StrictKeys keys;
     private final Leases leases;
 
@@ -38,8 +42,9 @@ public final class Locks {
      *
      * @param slot which of the allowed holders it is, from 0
      * @param token above the tokens of all that got the lock before
+     * @param version of its key
      */
-    public record Holder(int slot, String lease, String value, long token) {}
+    public record Holder(int slot, String lease, String value, long token, long version) {}
 
     /**
      * The wish to hold a lock.
@@ -97,18 +102,28 @@ public final class Locks {
                             .filter(slot -> holders.stream().noneMatch(holder -> holder.slot == slot))
                             .findFirst()
                             .orElseThrow();
-                    Transaction take = new Transaction(
-                            unchanged(read.group()),
-                            List.of(new Transaction.Put(key(free), Bytes.utf8(claim.lease + " " + claim.value), 0)));
-                    return Result.then(keys.write(row, take, deadlineNanos), written -> {
-                        Receipt receipt = written.receipt().orElseThrow();
-                        Holder own = new Holder(free, claim.lease, claim.value, receipt.version());
-                        return receipt.isApplied()
-                                ? Result.done(Stream.concat(holders.stream(), Stream.of(own))
-                                        .toList())
-                                : tryOnce(claim, deadlineNanos);
-                    });
+                    return Result.then(
+                            keys.read(TOKEN_OFFSET, deadlineNanos),
+                            offset -> Result.then(
+                                    take(claim, read.group(), free, Sequences.numberIn(offset.group()), deadlineNanos),
+                                    own -> own.isPresent()
+                                            ? Result.done(Stream.concat(holders.stream(), own.stream())
+                                                    .toList())
+                                            : tryOnce(claim, deadlineNanos)));
                 }));
+    }
+
+    /** Takes a slot unless the lock has changed. The offset is stored with the holder, whose token must not change. */
+    private CompletionStage<Result<Optional<Holder>>> take(
+            Claim claim, Group before, int slot, long offset, long deadlineNanos) {
+        Bytes value = Bytes.utf8(claim.lease + (offset == 0 ? "" : "+" + offset) + " " + claim.value);
+        Transaction take = new Transaction(unchanged(before), List.of(new Transaction.Put(key(slot), value, 0)));
+        return Result.then(
+                keys.write(KeySpace.LOCKS.row(claim.name), take, deadlineNanos),
+                written -> Result.done(written.receipt()
+                        .filter(Receipt::isApplied)
+                        .map(receipt -> new Holder(
+                                slot, claim.lease, claim.value, receipt.version() + offset, receipt.version()))));
     }
 
     private static List<Transaction.Condition> unchanged(Group group) {
@@ -135,7 +150,7 @@ public final class Locks {
                                 row,
                                 Transaction.of(
                                         new Transaction.Delete(key(own.slot)),
-                                        new Transaction.HasVersion(key(own.slot), own.token)),
+                                        new Transaction.HasVersion(key(own.slot), own.version)),
                                 deadlineNanos))
                         .orElse(Result.done(read)));
     }
@@ -163,7 +178,9 @@ public final class Locks {
         List<Holder> holders = new ArrayList<>();
         group.entries().forEach((key, entry) -> {
             String[] parts = new String(entry.value().array(), StandardCharsets.UTF_8).split(" ", 2);
-            holders.add(new Holder(key.array()[0], parts[0], parts[1], entry.version()));
+            String[] lease = parts[0].split("\\+", 2);
+            long offset = lease.length == 2 ? Long.parseLong(lease[1]) : 0;
+            holders.add(new Holder(key.array()[0], lease[0], parts[1], entry.version() + offset, entry.version()));
         });
         holders.sort(Comparator.comparingLong(Holder::token));
         return holders;

@@ -1,11 +1,14 @@
 package io.dotkv.replication.strict;
 
+import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.paxos.Result;
+import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Receipt;
 import io.dotkv.storage.strict.Transaction;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +55,13 @@ public final class Sequences {
             keep(name, new Block(first + count, first + reserved - 1));
             return Result.done(new Block(first, first + count - 1));
         });
+    }
+
+    /** The number in the group of a sequence; 0 if there is none. */
+    public static long numberIn(Group group) {
+        return group.entry(Bytes.EMPTY)
+                .map(entry -> Longs.tryParse(new String(entry.value().array(), StandardCharsets.US_ASCII)))
+                .orElse(0L);
     }
 
     private synchronized Optional<Block> take(Bytes name, int count, long after) {

@@ -1,0 +1,194 @@
+package io.dotkv.replication.backup;
+
+import com.google.common.collect.Lists;
+import io.dotkv.cluster.Agreement;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.request.RequestPorts;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.KeyText;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.replication.strict.Locks;
+import io.dotkv.replication.strict.Sequences;
+import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.storage.RowPage.KeyedRow;
+import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.strict.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The part of a node in backups and restores. It keeps no state: the progress of restores is in strict keys. Any
+ * thread.
+ */
+public final class Backups {
+    /** The source can go on after its last backup. Its tokens are covered for so many changes of its register. */
+    private static final long SPARE_EPOCHS = 100_000;
+
+    private static final int ROWS_AT_ONCE = 32;
+
+    private final RequestPorts port;
+    private final StrictKeys keys;
+    private final RowRestorer rows;
+    private final GroupRestorer groups;
+
+    /**
+     * A cluster as its backups record it.
+     *
+     * @param tokenBound above its fencing tokens
+     */
+    public record Source(String clusterId, int partitions, long tokenBound) {}
+
+    /**
+     * The result of restoring some rows.
+     *
+     * @param doneUpTo the rows up to this key need not be sent
+     */
+    public record Restored(List<RestoreResult> rows, Bytes doneUpTo) {}
+
+    public Backups(RequestPorts port, StrictKeys keys) {
+        this.port = port;
+        this.keys = keys;
+        this.rows = new RowRestorer(port, keys);
+        this.groups = new GroupRestorer(keys, port.clock());
+    }
+
+    /** Describes this cluster. */
+    public CompletionStage<Result<Source>> describe(long deadlineNanos) {
+        return Result.then(keys.read(Locks.TOKEN_OFFSET, deadlineNanos), offset -> {
+            Agreement agreement = Objects.requireNonNull(port.topology().get()).agreement();
+            long versions = (agreement.state().version() + SPARE_EPOCHS) * Group.VERSIONS_OF_EPOCH;
+            return Result.done(new Source(
+                    agreement.clusterId(),
+                    agreement.layout().partitions(),
+                    Sequences.numberIn(offset.group()) + versions));
+        });
+    }
+
+    /**
+     * Passes all rows of a partition to the taker, which answers when it is ready for more. They count only if the
+     * result is done.
+     *
+     * @param attempt selects the preferred replica
+     */
+    public CompletionStage<Result<SnapshotReader.End>> snapshot(
+            String clusterId, int partition, int attempt, Function<List<KeyedRow>, CompletionStage<?>> taker) {
+        return Result.then(
+                topologyOf(clusterId),
+                topology -> partition < 0 || partition >= topology.layout().partitions()
+                        ? Result.refused(new Failure(
+                                Failure.Reason.INVALID_REQUEST, "The cluster has no partition " + partition + "."))
+                        : new SnapshotReader(port, topology, new PartitionId(partition), attempt, taker).start());
+    }
+
+    /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */
+    public CompletionStage<Result<String>> begin(RestoreJob job, long deadlineNanos) {
+        return Result.then(keys.read(job.registry(), deadlineNanos), earlier -> {
+            String clusterId =
+                    Objects.requireNonNull(port.topology().get()).agreement().clusterId();
+            Optional<String> risk = job.riskOfUndoingDeletes(clusterId, earlier.group());
+            if (risk.isPresent()) {
+                return Result.refused(
+                        new Failure(
+                                Failure.Reason.CHANGE_IMPOSSIBLE,
+                                "Nothing was restored: " + risk.get()
+                                        + ", so keys without a value may have been deleted on purpose. Use --mode missing to bring them back, --mode overwrite to also replace newer contents, or --into for another prefix."));
+            }
+            long bound = job.isOf(clusterId) ? 0 : job.source().tokenBound();
+            return Result.then(
+                    groups.raise(Locks.TOKEN_OFFSET, bound, deadlineNanos),
+                    raised -> Result.then(
+                            groups.change(job.registry(), job::registration, deadlineNanos),
+                            registered -> Result.done(clusterId)));
+        });
+    }
+
+    /**
+     * Restores the next rows of a partition of the backup, at least one and ascending, and then records the last key.
+     */
+    public CompletionStage<Result<Restored>> restore(
+            RestoreJob job, String clusterId, int partition, List<KeyedRow> next, long deadlineNanos) {
+        Key progress = job.progress(partition);
+        Bytes last = next.getLast().key().bytes();
+        return Result.then(
+                Result.then(topologyOf(clusterId), topology -> keys.read(progress, deadlineNanos)), before -> {
+                    Bytes done = job.mode() == RestoreJob.Mode.ONCE ? lastKeyIn(before.group()) : Bytes.EMPTY;
+                    return Result.then(
+                            each(
+                                    next,
+                                    row -> row.key().bytes().compareTo(done) <= 0
+                                            ? Result.done(RestoreResult.DONE_BEFORE)
+                                            : restoreRow(job, clusterId, row, deadlineNanos)),
+                            results -> Result.then(
+                                    advance(progress, last, deadlineNanos),
+                                    recorded -> Result.done(new Restored(results, done))));
+                });
+    }
+
+    private CompletionStage<Result<RestoreResult>> restoreRow(
+            RestoreJob job, String clusterId, KeyedRow row, long deadlineNanos) {
+        try {
+            return row.key().isReserved()
+                    ? groups.restore(job, job.isOf(clusterId) ? 0 : job.sequenceGap(), row, deadlineNanos)
+                    : rows.restore(job, row, deadlineNanos);
+        } catch (MalformedException e) {
+            return Result.refused(new Failure(
+                    Failure.Reason.INVALID_REQUEST,
+                    "Key " + KeyText.of(row.key()) + " cannot be restored: " + e.getMessage() + "."));
+        }
+    }
+
+    private CompletionStage<Result<Boolean>> advance(Key progress, Bytes last, long deadlineNanos) {
+        return groups.change(
+                progress,
+                now -> lastKeyIn(now).compareTo(last) < 0
+                        ? List.of(new Transaction.Put(Bytes.EMPTY, last, 0))
+                        : List.of(),
+                deadlineNanos);
+    }
+
+    private static Bytes lastKeyIn(Group progress) {
+        return progress.entry(Bytes.EMPTY).map(Group.Entry::value).orElse(Bytes.EMPTY);
+    }
+
+    /** Works on some rows at a time, until one fails. */
+    private static CompletionStage<Result<List<RestoreResult>>> each(
+            List<KeyedRow> all, Function<KeyedRow, CompletionStage<Result<RestoreResult>>> work) {
+        CompletionStage<Result<List<RestoreResult>>> results = Result.done(new ArrayList<>());
+        for (List<KeyedRow> some : Lists.partition(all, ROWS_AT_ONCE)) {
+            results = Result.then(
+                    results, before -> collect(some.stream().map(work).toList(), before));
+        }
+        return results;
+    }
+
+    private static CompletionStage<Result<List<RestoreResult>>> collect(
+            List<CompletionStage<Result<RestoreResult>>> running, List<RestoreResult> into) {
+        CompletionStage<Result<Boolean>> added = Result.done(true);
+        for (CompletionStage<Result<RestoreResult>> one : running) {
+            added = Result.then(added, before -> Result.then(one, result -> Result.done(into.add(result))));
+        }
+        return Result.then(added, all -> Result.done(into));
+    }
+
+    private CompletionStage<Result<Topology>> topologyOf(String clusterId) {
+        Topology topology = port.topology().get();
+        if (topology == null) {
+            return Result.refused(FailureMessages.noCluster("The call"));
+        }
+        return topology.agreement().clusterId().equals(clusterId)
+                ? Result.done(topology)
+                : Result.refused(new Failure(
+                        Failure.Reason.CHANGE_IMPOSSIBLE,
+                        "This node belongs to cluster " + topology.agreement().clusterId()
+                                + ", and the call is for another one. Check the endpoints."));
+    }
+}

@@ -1,0 +1,158 @@
+package io.dotkv.replication.backup;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
+import io.dotkv.replication.Consistency;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.request.RequestPorts;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.Requests;
+import io.dotkv.storage.RowPage.KeyedRow;
+import io.dotkv.storage.strict.KeySpace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one partition from the snapshot of a replica that has every acknowledged write.
+ *
+ * <p>It asks all reachable replicas for their clocks, and needs a majority of voters under the same placement. Their
+ * union contains each write that was acknowledged at {@code QUORUM}. It then waits until one replica has the union, and
+ * pulls all rows from it. The clock of the snapshot is checked again, because the replica can lose data in between.
+ *
+ * <p>One step at a time; answers come on any thread.
+ */
+public final class SnapshotReader {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int POLLS = 40;
+
+    private final RequestPorts port;
+    private final Topology topology;
+    private final PartitionId partition;
+    private final List<ReplicaClient> replicas;
+    private final Function<List<KeyedRow>, CompletionStage<?>> taker;
+    private final long startMillis;
+    private volatile @Nullable PullMessage last;
+
+    /** A complete snapshot, which has what was acknowledged before this wall time. */
+    public record End(NodeId node, long wallMillis, DotSet clock) {}
+
+    private record Voter(ReplicaClient replica, DotSet clock) {}
+
+    SnapshotReader(
+            RequestPorts port,
+            Topology topology,
+            PartitionId partition,
+            int attempt,
+            Function<List<KeyedRow>, CompletionStage<?>> taker) {
+        this.port = port;
+        this.topology = topology;
+        this.partition = partition;
+        this.taker = taker;
+        this.startMillis = port.clock().wallMillis();
+        this.replicas = new ArrayList<>(Arrays.asList(topology.preferred(partition))
+                .subList(0, topology.layout().readersOf(partition).size()));
+        Collections.rotate(replicas, attempt);
+    }
+
+    CompletionStage<Result<End>> start() {
+        return voters().thenCompose(voters -> voters.size() < Consistency.QUORUM.required(replicas.size())
+                ? unavailable("only " + voters.size() + " of its " + replicas.size() + " replicas answer and vote")
+                : choose(voters, voters.stream().map(Voter::clock).reduce(DotSet.EMPTY, DotSet::union), POLLS));
+    }
+
+    private CompletionStage<List<Voter>> voters() {
+        CompletionStage<Stream<Voter>> all = CompletableFuture.completedFuture(Stream.empty());
+        for (ReplicaClient replica : replicas) {
+            if (replica.isReachable()) {
+                all = all.thenCombine(vote(replica), Stream::concat);
+            }
+        }
+        return all.thenApply(Stream::toList);
+    }
+
+    private CompletionStage<Stream<Voter>> vote(ReplicaClient replica) {
+        return replica.storage()
+                .clocks(Set.of(partition))
+                .thenApply(outcome -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
+                        ? clocks.stream()
+                                .filter(clock -> clock.voting() && clock.placement() <= topology.placement())
+                                .map(clock -> new Voter(replica, clock.clock()))
+                        : Stream.empty());
+    }
+
+    private CompletionStage<Result<End>> choose(List<Voter> voters, DotSet required, int polls) {
+        for (Voter voter : voters) {
+            if (voter.clock.containsAll(required)) {
+                return pull(voter.replica, required);
+            }
+        }
+        if (polls == 0) {
+            return unavailable("no replica has all writes of the others yet");
+        }
+        CompletableFuture<Boolean> pause = new CompletableFuture<>();
+        port.timers().run(() -> pause.complete(true), POLL_NANOS);
+        return pause.thenCompose(over -> voters()).thenCompose(again -> choose(again, required, polls - 1));
+    }
+
+    private CompletionStage<Result<End>> pull(ReplicaClient replica, DotSet required) {
+        return replica.storage()
+                .pull(Requests.Pull.ofBackup(topology.placement(), partition), this::take)
+                .thenCompose(outcome -> {
+                    if (!(outcome instanceof Outcome.Done<Integer>)) {
+                        return unavailable(replica.node() + ": " + outcome.trouble());
+                    } else if (last instanceof PullMessage.Unavailable refused) {
+                        return unavailable(
+                                replica.node() + ": " + refused.refusal().detail());
+                    }
+                    return last instanceof PullMessage.End end
+                                    && end.full()
+                                    && end.voting()
+                                    && end.clock().containsAll(required)
+                            ? Result.done(new End(replica.node(), startMillis, end.clock()))
+                            : unavailable(replica.node() + " has sent no complete snapshot");
+                });
+    }
+
+    private CompletionStage<?> take(PullMessage message) {
+        last = message;
+        if (!(message instanceof PullMessage.Rows rows)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return taker.apply(rows.deltas().stream()
+                .filter(delta -> !delta.leaves().isEmpty() && isBackedUp(delta.key()))
+                .map(delta -> new KeyedRow(
+                        delta.key(),
+                        new Row(
+                                delta.leaves(),
+                                delta.context().minus(rows.base()).minus(Row.dotsOf(delta.leaves())))))
+                .toList());
+    }
+
+    /** All but the history and the progress of restores. */
+    private static boolean isBackedUp(Key key) {
+        return !key.isReserved() || (KeySpace.isGroup(key) && !key.bytes().startsWith(KeySpace.RESTORES.prefix()));
+    }
+
+    private CompletionStage<Result<End>> unavailable(String why) {
+        return Result.refused(new Failure(
+                Failure.Reason.TOO_FEW_REPLICAS,
+                "Partition " + partition + " cannot be backed up at present: " + why + "."));
+    }
+}

@@ -1,0 +1,104 @@
+package io.dotkv.replication.grpc.backup;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.BeginRestoreRequest;
+import io.dotkv.proto.backup.v1.BeginRestoreResponse;
+import io.dotkv.proto.backup.v1.DescribeSourceRequest;
+import io.dotkv.proto.backup.v1.DescribeSourceResponse;
+import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
+import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
+import io.dotkv.proto.backup.v1.RestoreRowsRequest;
+import io.dotkv.proto.backup.v1.RestoreRowsResponse;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.backup.Backups;
+import io.dotkv.replication.backup.SnapshotReader;
+import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Semaphore;
+
+/** Offers backups and restores over gRPC. Handlers never block. */
+public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImplBase {
+    /** Snapshots count as pulls at the replicas, and must leave room for those of peers. */
+    private static final int MAX_SNAPSHOTS = 4;
+
+    private final Backups backups;
+    private final Clock clock;
+    private final ReplicationGrpcSettings settings;
+    private final Semaphore snapshots = new Semaphore(MAX_SNAPSHOTS);
+
+    public BackupGrpcService(Backups backups, Clock clock, ReplicationGrpcSettings settings) {
+        this.backups = backups;
+        this.clock = clock;
+        this.settings = settings;
+    }
+
+    @Override
+    public void describeSource(DescribeSourceRequest request, StreamObserver<DescribeSourceResponse> out) {
+        Rpcs.read(out, () -> backups.describe(deadlineNanos()), BackupCodec::encode);
+    }
+
+    @Override
+    public void readSnapshot(ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> out) {
+        SnapshotStream stream = new SnapshotStream((ServerCallStreamObserver<ReadSnapshotResponse>) out);
+        DotSet since;
+        try {
+            since = AlgebraCodec.decode(request.getSince());
+        } catch (MalformedException e) {
+            stream.fail(BackupCodec.invalid(e));
+            return;
+        }
+        if (!snapshots.tryAcquire()) {
+            stream.fail(FailureMessages.overloaded("The backup", "too many snapshots"));
+            return;
+        }
+        var _ = backups.snapshot(
+                        request.getClusterId(),
+                        request.getPartition(),
+                        request.getAttempt(),
+                        rows -> stream.send(BackupCodec.encode(rows, since)))
+                .whenComplete((result, error) -> {
+                    snapshots.release();
+                    switch (result) {
+                        case Result.Done<SnapshotReader.End>(SnapshotReader.End end) ->
+                            stream.finish(BackupCodec.encode(end));
+                        case Result.Failed<SnapshotReader.End> failed -> stream.fail(failed.failure());
+                        case null -> stream.fail(new Failure(Failure.Reason.INTERNAL, "The snapshot failed: " + error));
+                    }
+                });
+    }
+
+    @Override
+    public void beginRestore(BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> out) {
+        Rpcs.read(
+                out,
+                () -> backups.begin(BackupCodec.decode(request.getRestore()), deadlineNanos()),
+                clusterId -> BeginRestoreResponse.newBuilder()
+                        .setClusterId(clusterId)
+                        .build());
+    }
+
+    @Override
+    public void restoreRows(RestoreRowsRequest request, StreamObserver<RestoreRowsResponse> out) {
+        Rpcs.read(
+                out,
+                () -> backups.restore(
+                        BackupCodec.decode(request.getRestore()),
+                        request.getClusterId(),
+                        request.getPartition(),
+                        BackupCodec.decode(request.getRowsList()),
+                        deadlineNanos()),
+                BackupCodec::encode);
+    }
+
+    private long deadlineNanos() {
+        return Rpcs.deadlineNanos(clock, settings, 0);
+    }
+}

@@ -1,0 +1,142 @@
+package io.dotkv.simulation.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.types.DataType;
+import io.dotkv.kernel.types.Place;
+import io.dotkv.kernel.types.Step;
+import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.replication.Consistency;
+import io.dotkv.replication.backup.Backups;
+import io.dotkv.replication.backup.RestoreJob;
+import io.dotkv.replication.backup.RestoreResult;
+import io.dotkv.replication.backup.SnapshotReader;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.storage.RowPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Snapshots and restores under faults. The clusters are not closed: their invariants do not know restored writes. */
+@Tag("simulation")
+class BackupsTest {
+    private static final long SECOND = SimulatedCluster.SECOND;
+
+    private final SimulatedCluster c = SimulatedCluster.of(3);
+    private final ScriptedNode n1 = c.node("n1");
+    private final ScriptedNode n3 = c.node("n3");
+    private final String clusterId = n1.agreed().clusterId();
+    private final List<RowPage.KeyedRow> rows = new ArrayList<>();
+
+    private CompletionStage<Result<SnapshotReader.End>> snapshot(ScriptedNode node) {
+        rows.clear();
+        return node.replication()
+                .backups()
+                .snapshot(
+                        clusterId,
+                        c.partitionOf("k").number(),
+                        0,
+                        more -> CompletableFuture.completedFuture(rows.addAll(more)));
+    }
+
+    private void add(ScriptedNode node, String key, long amount) {
+        node.at(Consistency.QUORUM)
+                .update(key, new Step(new Place(List.of(), DataType.COUNTER), new TypeChange.Increase(amount)));
+    }
+
+    private void backUpACounterOf12() {
+        add(n1, "k", 5);
+        add(n3, "k", 7);
+        c.done(snapshot(n1));
+    }
+
+    private CompletionStage<Result<Backups.Restored>> restore(ScriptedNode node, String key) {
+        RestoreJob job = new RestoreJob(
+                "b", new Backups.Source("other", 1, 0), Bytes.utf8("k"), Bytes.utf8(key), RestoreJob.Mode.ONCE, 0);
+        return node.replication().backups().restore(job, clusterId, 0, rows, node.deadlineNanos());
+    }
+
+    private OptionalLong counter(String key) {
+        return n1.at(Consistency.ALL).content(key).counter();
+    }
+
+    @Test
+    void aReplicaThatMissedAnAcknowledgedDeleteIsNotTheSource() {
+        n1.at(Consistency.ALL).put("k", "v");
+        c.cut("n3", "n1", "n2");
+        c.pass(10 * SECOND);
+        n1.delete("k");
+        assertThat(n3.has("k")).containsExactly("v");
+        c.heal();
+
+        while (!(c.await(snapshot(n3)) instanceof Result.Done)) {
+            c.pass(SimulatedCluster.MILLI);
+        }
+        assertThat(rows).isEmpty();
+    }
+
+    @Test
+    void aMinorityGivesNoSnapshot() {
+        c.cut("n3", "n1", "n2");
+        c.pass(10 * SECOND);
+
+        assertThat(c.await(snapshot(n3))).isInstanceOf(Result.Failed.class);
+        assertThat(c.await(snapshot(n1))).isInstanceOf(Result.Done.class);
+    }
+
+    @Test
+    void concurrentRestoresThroughAllNodesCountOnce() {
+        backUpACounterOf12();
+
+        c.nodes().stream().map(node -> restore(node, "copy")).toList().forEach(c::await);
+        c.pass(20 * SECOND);
+
+        assertThat(counter("copy")).hasValue(12);
+        c.nodes().forEach(node -> add(node, "copy", 1));
+        assertThat(counter("copy")).hasValue(15);
+    }
+
+    @Test
+    void aCounterCountsOnceWheneverItsCoordinatorIsKilled() {
+        backUpACounterOf12();
+        boolean wasLate = false;
+        for (int step = 0; !wasLate; step++) {
+            String key = "copy" + step;
+            ScriptedNode first = c.node(c.holdersOf(key).getFirst());
+            ScriptedNode other = c.node(c.holdersOf(key).getLast());
+            CompletableFuture<?> attempt = restore(first, key).toCompletableFuture();
+            c.pass(step * SimulatedCluster.MILLI / 2);
+            wasLate = attempt.isDone();
+            // What it writes from now on is only on its own disk.
+            c.cut(first.name(), c.holdersOf(key).get(1), other.name());
+            c.pass(SECOND);
+            first.kill();
+            c.pass(10 * SECOND);
+            c.await(restore(other, key));
+            c.heal();
+            first.start();
+            c.pass(15 * SECOND);
+            c.done(restore(other, key));
+
+            assertThat(counter(key)).as(key).hasValue(12);
+        }
+    }
+
+    @Test
+    void aRepeatedRestoreDoesNotUndoADelete() {
+        backUpACounterOf12();
+        c.done(restore(n1, "copy"));
+        n1.delete("copy");
+        c.pass(60 * SECOND);
+
+        assertThat(c.done(restore(n3, "copy")).rows()).containsExactly(RestoreResult.DONE_BEFORE);
+        assertThat(counter("copy")).isEmpty();
+    }
+}
