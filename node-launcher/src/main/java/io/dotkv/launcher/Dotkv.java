@@ -16,6 +16,8 @@ import io.dotkv.launcher.cli.ScanCommand;
 import io.dotkv.launcher.cli.ScrubCommand;
 import io.dotkv.launcher.cli.TtlCommand;
 import io.dotkv.launcher.cli.UpdateCommand;
+import io.dotkv.launcher.cli.backup.BackupCommand;
+import io.dotkv.launcher.cli.backup.RestoreCommand;
 import io.dotkv.launcher.cli.cluster.ClusterCommand;
 import io.dotkv.launcher.cli.cluster.ClusterConvergeCommand;
 import io.dotkv.launcher.cli.cluster.ClusterLayoutCommand;
@@ -137,6 +139,8 @@ public final class Dotkv implements Runnable {
                 .addSubcommand(TokenCommand.of(console))
                 .addSubcommand(new LoadCommand(console))
                 .addSubcommand(new DumpCommand(console))
+                .addSubcommand(BackupCommand.of(console))
+                .addSubcommand(new RestoreCommand(console))
                 .addSubcommand(new ScrubCommand(console))
                 .addSubcommand(new DemoCommand(console))
                 .addSubcommand(new BenchCommand(console))

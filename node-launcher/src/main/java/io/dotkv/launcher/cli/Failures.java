@@ -1,5 +1,6 @@
 package io.dotkv.launcher.cli;
 
+import io.dotkv.launcher.backup.BackupException;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.FileErrors;
@@ -137,6 +138,8 @@ public final class Failures implements IExecutionExceptionHandler {
                         UNKNOWN,
                         String.valueOf(failure.getMessage()));
             case OutputLost _ -> ExitCode.OUTPUT_LOST; // the console tells it at the end
+            case BackupException failure ->
+                tell(command, ExitCode.REFUSED, "BACKUP", NOT_APPLIED, String.valueOf(failure.getMessage()));
             case IOException failure ->
                 tell(
                         command,

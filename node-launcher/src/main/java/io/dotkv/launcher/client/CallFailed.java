@@ -157,6 +157,11 @@ public final class CallFailed extends Exception {
         return details.explained() ? this : with(verdict, sentence() + " Node " + node + " had taken the write.");
     }
 
+    /** The same failure of a command whose earlier calls may have changed data. */
+    public CallFailed afterOtherWrites(String advice) {
+        return with(RetryDecision.UNKNOWN_OUTCOME, sentence() + " " + advice);
+    }
+
     /** The same failure, met at all of these endpoints. */
     CallFailed atAll(List<Endpoint> endpoints) {
         String names = endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(", "));

@@ -97,7 +97,7 @@ public final class ProgressLine implements LoadWatcher {
         console.redraw("");
     }
 
-    static String bar(long readBytes, long totalBytes) {
+    public static String bar(long readBytes, long totalBytes) {
         if (totalBytes == 0) {
             return "";
         }

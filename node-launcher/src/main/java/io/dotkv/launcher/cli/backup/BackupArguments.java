@@ -1,0 +1,27 @@
+package io.dotkv.launcher.cli.backup;
+
+import io.dotkv.launcher.backup.BackupStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that select a backup. */
+final class BackupArguments {
+    @Parameters(index = "0", paramLabel = "PATH", description = "A folder of backups, or a tar file.")
+    private Path path = Path.of("");
+
+    @Option(
+            names = "--backup",
+            paramLabel = "NUMBER",
+            description = "The number from backup list. Default: the newest complete backup.")
+    private int number;
+
+    BackupStore open() throws IOException {
+        return BackupStore.open(path);
+    }
+
+    int number() {
+        return number;
+    }
+}

@@ -1,0 +1,78 @@
+package io.dotkv.launcher.cli.backup;
+
+import io.dotkv.launcher.backup.BackupClient;
+import io.dotkv.launcher.backup.BackupStore;
+import io.dotkv.launcher.backup.BackupWriter;
+import io.dotkv.launcher.cli.format.Console;
+import io.dotkv.launcher.cli.format.ConsoleCommand;
+import io.dotkv.launcher.cli.format.ExitCode;
+import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.cli.option.OutputOption;
+import io.dotkv.launcher.client.CallFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv backup create}. */
+@Command(
+        name = "create",
+        description = {
+            "Backs up a running cluster: all keys, strict keys and sequences.",
+            "Each partition is a snapshot of one replica, with every write that was acknowledged at quorum before the start. Users, roles and the history of keys are not included.",
+            "--output raw prints the number of the backup."
+        },
+        exitCodeList = {
+            "0:the backup is complete",
+            ExitCode.LINE_USAGE,
+            "4:unavailable: the backup is incomplete; --resume continues it",
+            "6:refused: PATH is in use, or its last backup is damaged or of another cluster",
+            ExitCode.LINE_INTERNAL
+        })
+final class BackupCreateCommand extends ConsoleCommand {
+    @Parameters(
+            index = "0",
+            paramLabel = "PATH",
+            description = "A folder, to which the backup is added, or a new file that ends with .tar.")
+    private Path path = Path.of("");
+
+    @Option(
+            names = "--incremental",
+            description = "Store only the changes since the newest backup in the folder. The first one is full.")
+    private boolean isIncremental;
+
+    @Option(
+            names = "--resume",
+            description = "Finish an interrupted backup, which keeps its start time. By default it is discarded.")
+    private boolean resumes;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private TransferOptions transfer = new TransferOptions();
+
+    BackupCreateCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        boolean isTar = path.toString().endsWith(".tar");
+        UsageException.refuse(isTar && isIncremental, "--incremental needs a folder; a tar file gets one full backup");
+        BackupStore.Backup backup;
+        try (BackupProgress progress = new BackupProgress(console);
+                BackupClient calls = transfer.open(progress)) {
+            BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
+            backup = isTar ? writer.toTar(path) : writer.toFolder(path);
+        } catch (CallFailed failure) {
+            console.say("the backup is incomplete. The same command with --resume continues it.");
+            throw failure;
+        }
+        BackupTable.print(console, output.form(), List.of(backup));
+        return ExitCode.OK;
+    }
+}

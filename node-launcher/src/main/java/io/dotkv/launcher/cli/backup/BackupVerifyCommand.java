@@ -1,0 +1,52 @@
+package io.dotkv.launcher.cli.backup;
+
+import io.dotkv.launcher.backup.BackupStore;
+import io.dotkv.launcher.cli.format.Console;
+import io.dotkv.launcher.cli.format.ConsoleCommand;
+import io.dotkv.launcher.cli.format.ExitCode;
+import io.dotkv.launcher.cli.option.OutputOption;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code dotkv backup verify}. */
+@Command(
+        name = "verify",
+        description = {
+            "Checks a backup and those that it continues: all checksums, and the order and number of the rows.",
+            "It needs no cluster. --output raw prints the numbers of the checked backups."
+        },
+        exitCodeList = {
+            "0:the backup is intact",
+            ExitCode.LINE_USAGE,
+            BackupCommand.LINE_BAD_BACKUP,
+            ExitCode.LINE_INTERNAL
+        })
+final class BackupVerifyCommand extends ConsoleCommand {
+    @Mixin
+    private BackupArguments selected = new BackupArguments();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    BackupVerifyCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        BackupStore store = selected.open();
+        List<BackupStore.Backup> chain = store.chain(selected.number());
+        int partitions = chain.getFirst().manifest().getPartitionsCount();
+        try (BackupProgress progress = new BackupProgress(console)) {
+            for (int partition = 0; partition < partitions; partition++) {
+                progress.partitions(partition, partitions);
+                progress.rows(store.verify(chain, partition));
+            }
+        }
+        BackupTable.print(console, output.form(), chain.reversed());
+        console.say("backup " + chain.getFirst().number() + " is intact.");
+        return ExitCode.OK;
+    }
+}
