@@ -1,5 +1,6 @@
 package io.dotkv.launcher.security;
 
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import static io.dotkv.launcher.security.AccessLevel.ADMIN;
 import static io.dotkv.launcher.security.AccessLevel.ANYONE;
@@ -208,7 +209,7 @@ final class AccessTable {
         rule(NODE, ClusterServiceGrpc.getFormMethod(), (request, check) -> check.sentBy(request.getFormer()));
     }
 
-    private void administration() { allow(USER, NodeServiceGrpc.getGetTraceMethod()); allow(OPERATE, NodeServiceGrpc.getGetConfigMethod()); allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
+    private void administration() { allow(OPERATE, BackupServiceGrpc.getDescribeSourceMethod(), BackupServiceGrpc.getReadSnapshotMethod()); allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod()); allow(USER, NodeServiceGrpc.getGetTraceMethod()); allow(OPERATE, NodeServiceGrpc.getGetConfigMethod()); allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(ANYONE, SecurityServiceGrpc.getJoinMethod());
         allow(USER, SecurityServiceGrpc.getWhoAmIMethod());
         allow(OPERATE, SecurityServiceGrpc.getGetStatusMethod());

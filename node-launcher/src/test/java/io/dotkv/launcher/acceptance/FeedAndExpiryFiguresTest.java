@@ -1,5 +1,6 @@
 package io.dotkv.launcher.acceptance;
 
+import io.dotkv.proto.replication.v1.PutManyRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Multiset;
@@ -232,4 +233,29 @@ final class FeedAndExpiryFiguresTest {
             }
         }
     }
+
+/** New sessions come at the rate at which old ones expire. It takes 75 minutes. */
+@Test void aSessionStoreKeepsItsSize() {
+ int lifetimeSeconds = 1800;
+ try (RunningCluster cluster = new RunningCluster()) {
+  Instant begin = Instant.now();
+  for (int second = 1; second <= 75 * 60; second++) {
+   PutManyRequest.Builder sessions = PutManyRequest.newBuilder();
+   for (int each = 0; each < KEYS / lifetimeSeconds; each++) {
+    String id = UUID.randomUUID().toString();
+    sessions.addPutsBuilder().setKey(id).setValue(id + UUID.randomUUID() + UUID.randomUUID()).getTtlBuilder().setSeconds(lifetimeSeconds);
+   }
+   RunningNode coordinator = cluster.node(1 + second % 3);
+   Calls.answered(LONG, "the sessions are sent", () -> coordinator.replication().putMany(sessions.build()));
+   LockSupport.parkUntil(begin.plusSeconds(second).toEpochMilli());
+   if (second % 300 == 0) {
+    var described = coordinator.storage().describe(DescribeRequest.getDefaultInstance());
+    print("after %d min: about %d keys, %.0f MB", Duration.between(begin, Instant.now()).toMinutes(), described.getKeysEstimate(), described.getDiskBytes() / 1e6);
+   }
+  }
+  String live = Calls.command(cluster.node(1).endpoint(), "count", "-o", "raw").strip();
+  print("%s sessions are live", live);
+  assertThat(Long.parseLong(live)).isBetween(KEYS * 8L / 10, KEYS * 11L / 10);
+ }
+}
 }
