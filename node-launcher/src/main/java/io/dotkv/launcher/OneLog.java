@@ -20,9 +20,14 @@ final class OneLog extends Handler {
     /** So a call ends whose caller goes away while it is answered. It says nothing about this process. */
     private static final String STREAM_ERROR = "Stream Error";
 
-    private final Formatter formatter = new SimpleFormatter();
+    /** Strangers can make the transport warn as often as they like. */
+private static final int PER_MINUTE = 30;
 
-    private OneLog() {}
+private final Formatter formatter = new SimpleFormatter();
+
+    private long minute; private int records;
+
+private OneLog() {}
 
     /** Begins; in place of whatever took the records before. */
     static void install() {
@@ -36,7 +41,7 @@ final class OneLog extends Handler {
 
     @Override
     public void publish(LogRecord record) {
-        String name = record.getLoggerName();
+        if (!STREAM_ERROR.equals(record.getMessage()) && !hasRoom(record.getInstant().getEpochSecond() / 60)) { return; } String name = record.getLoggerName();
         LoggerFactory.getLogger(name == null ? "java.util.logging" : name)
                 .atLevel(
                         STREAM_ERROR.equals(record.getMessage())
@@ -46,7 +51,9 @@ final class OneLog extends Handler {
                 .log("{}", formatter.formatMessage(record));
     }
 
-    private static org.slf4j.event.Level levelOf(Level level) {
+    private synchronized boolean hasRoom(long now) { records = now == minute ? records + 1 : 1; minute = now; return records <= PER_MINUTE; }
+
+private static org.slf4j.event.Level levelOf(Level level) {
         if (level.intValue() >= Level.SEVERE.intValue()) {
             return org.slf4j.event.Level.ERROR;
         }

@@ -65,7 +65,7 @@ public final class ClusterSurvey {
                     Objects.requireNonNull(members.get(report.node())).getAddresses();
             String address =
                     layer.apply(addresses).equals(addresses.getCluster()) ? report.at() : layer.apply(addresses);
-            if (report.own().isPresent()) {
+            if (report.own().isPresent() && !address.isEmpty()) {
                 questions.add(() -> Map.entry(report.node(), client.readAt(Endpoint.parse(address), method, request)));
             }
         }

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the time that the event loops spend on connections that have not authenticated yet: about a twentieth, divided
- * among the addresses that use it. This gives nodes and users priority during a flood. Received bytes count as time,
+ * Limits the time that the event loops spend on connections that have not authenticated yet: a twentieth for each address, and less while all together take more than a tenth. This gives nodes and users priority during a flood. Received bytes count as time,
  * which bounds the memory too.
  *
  * <p>Each address has a virtual clock, as in the generic cell rate algorithm. Threading: any thread.
@@ -16,13 +15,13 @@ import java.util.function.LongSupplier;
 final class AnonymousBudget {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long BURST_NANOS = 10 * SECOND;
-    private static final int SHARE = 20;
+    private static final int SHARE = 20; private static final int MAX_BUSY = 64;
     private static final int MAX_ADDRESSES = 50_000;
 
     private final LongSupplier nanoTime;
     private final Map<InetAddress, Long> clocks = new HashMap<>();
     private long countedNanos;
-    private long busy = 1;
+    private long recentNanos; private long busy = 1;
 
     AnonymousBudget(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -35,13 +34,9 @@ final class AnonymousBudget {
         if (now - countedNanos > SECOND) {
             countedNanos = now;
             clocks.values().removeIf(clock -> clock - now < 0);
-            busy = Math.max(
-                    1,
-                    clocks.values().stream()
-                            .filter(clock -> clock - now > BURST_NANOS / 2)
-                            .count());
+            busy = Math.clamp(recentNanos > SECOND / 10 ? busy * 4 : busy / 2, 1, MAX_BUSY); recentNanos = 0;
         }
-        long ahead = Math.max(0, clocks.getOrDefault(address, now) - now) + workNanos * SHARE * busy;
+        recentNanos += workNanos; long ahead = Math.max(0, clocks.getOrDefault(address, now) - now) + workNanos * SHARE * busy;
         if (clocks.size() < MAX_ADDRESSES || clocks.containsKey(address)) {
             clocks.put(address, now + ahead);
         }

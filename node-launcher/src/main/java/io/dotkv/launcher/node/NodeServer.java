@@ -112,7 +112,7 @@ final class NodeServer {
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(new IncomingRequests(networkBytes / 3));
         compression.ofAnswers().forEach(builder::intercept);
-        ParsedRequests parsed = new ParsedRequests(networkBytes / 4);
+        ParsedRequests parsed = new ParsedRequests(networkBytes / 4, security);
         Stream.of(
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance(),

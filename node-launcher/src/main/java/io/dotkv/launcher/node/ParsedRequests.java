@@ -1,5 +1,6 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.launcher.security.NodeSecurity;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dotkv.launcher.node.limits.IncomingRequests;
 import io.dotkv.launcher.node.limits.UnsentAnswers;
@@ -24,10 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * yet within bounds.
  */
 final class ParsedRequests implements ServerInterceptor {
-    private final UnsentAnswers unsent;
+    private final UnsentAnswers unsent; private final NodeSecurity security;
 
     /** @param unsentBytes how many bytes of answers to single calls may wait to go out */
-    ParsedRequests(long unsentBytes) {
+    ParsedRequests(long unsentBytes, NodeSecurity security) { this.security = security;
         unsent = new UnsentAnswers(unsentBytes);
     }
 
@@ -59,7 +60,7 @@ final class ParsedRequests implements ServerInterceptor {
     }
 
     /** Refuses the call at the first message that cannot be parsed. One thread, the transport's. */
-    private static final class Parser<Q, R> extends SimpleForwardingServerCallListener<Q> {
+    private final class Parser<Q, R> extends SimpleForwardingServerCallListener<Q> {
         private final RefusableCall<Q, R> call;
 
         Parser(Listener<Q> handler, RefusableCall<Q, R> call) {
@@ -68,12 +69,13 @@ final class ParsedRequests implements ServerInterceptor {
         }
 
         @Override
-        public void onMessage(Q bytes) {
+        @SuppressWarnings("unchecked") // All requests are unparsed here.
+public void onMessage(Q bytes) {
             if (call.refused) {
                 return;
             }
             try {
-                super.onMessage(bytes);
+                super.onMessage((Q) security.bounded(call.getMethodDescriptor(), (InputStream) bytes, NodeServer.MAX_MESSAGE_BYTES));
             } catch (StatusRuntimeException e) {
                 // A compressed message that is too large when it is unpacked ends the parse without a cause.
                 if (!(e.getCause() instanceof InvalidProtocolBufferException)

@@ -157,20 +157,20 @@ public final class PolicyChanges {
         }
     }
 
-    /** The policy after a node has used a join token. The same node with the same key counts once. */
-    public static Policy join(AccessPolicy before, String secret, String nodeAndKey, long wallMillis) {
+    /** The policy after a node has used a join token. The same certificate counts once. */
+    public static Policy join(AccessPolicy before, String secret, String nodeAndSerial, long wallMillis) {
         Token token = before.token(secret, wallMillis)
                 .filter(each -> each.getUsedByCount() < each.getUses()
-                        || each.getUsedByList().contains(nodeAndKey))
+                        || each.getUsedByList().contains(nodeAndSerial))
                 .orElseThrow(() -> new DeniedException(
                         Code.UNAUTHENTICATED, "INVALID_TOKEN", "The join token is unknown, expired or used up."));
         Policy policy = before.message();
-        return token.getUsedByList().contains(nodeAndKey)
+        return token.getUsedByList().contains(nodeAndSerial)
                 ? policy
                 : policy.toBuilder()
                         .setTokens(
                                 policy.getTokensList().indexOf(token),
-                                token.toBuilder().addUsedBy(nodeAndKey))
+                                token.toBuilder().addUsedBy(nodeAndSerial))
                         .build();
     }
 }

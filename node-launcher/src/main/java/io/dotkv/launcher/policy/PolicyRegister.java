@@ -71,7 +71,7 @@ public final class PolicyRegister {
             throw new DeniedException(
                     Code.UNAVAILABLE,
                     "NOT_READY",
-                    "This process does not know the users: it has not joined a cluster yet, or has no --cluster address.",
+                    "This process does not know the users: it has not joined a cluster yet or not reached its cluster layer.",
                     500);
         }
         return view;

@@ -1,5 +1,7 @@
 package io.dotkv.launcher.security;
 
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.launcher.node.limits.RequestSize;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import io.dotkv.launcher.connection.OpenConnection;
@@ -38,7 +40,10 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** What an open call counts as. */
     private static final int CALL_BYTES = 2 << 10;
 
-    /** Smaller answers always pass. */
+    /** The same for a stream of requests. The transport keeps those that are not asked for yet. */
+private static final int STREAM_BYTES = 256 << 10;
+
+/** Smaller answers always pass. */
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
@@ -74,9 +79,8 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     Listener<Q> start(Metadata headers, ServerCallHandler<Q, R> next) {
         try {
             authenticate();
-            if (caller.kind() == Caller.Kind.USER) {
-                quota = control.quotaOf(caller.user());
-                count(CALL_BYTES);
+            if (caller.kind() != Caller.Kind.NODE && !isExempt()) { quota = control.quotaOf(caller.user());
+                count(getMethodDescriptor().getType().clientSendsOneMessage() ? CALL_BYTES : STREAM_BYTES);
                 requireRoom(Code.RESOURCE_EXHAUSTED);
                 IncomingRequests.onBytes(this::received);
             }
@@ -136,9 +140,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** Once a second. */
     void recheck() {
-        if (waitsForClient && caller.kind() != Caller.Kind.NODE && stalledSeconds.incrementAndGet() > STALL_SECONDS) {
-            connection.abort();
-        }
+        // A watch ends by itself when its consumer is slow.
+boolean isUnread = !getMethodDescriptor().getType().clientSendsOneMessage() && !isReady();
+if ((waitsForClient || isUnread) && caller.kind() != Caller.Kind.NODE && stalledSeconds.incrementAndGet() > STALL_SECONDS) { connection.abort(); }
         // A unary call is checked once more when its request is complete, and is answered after that.
         if (isClosed || getMethodDescriptor().getType().serverSendsOneMessage()) {
             return;
@@ -212,7 +216,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
             control.audit().denied(info(), "INVALID_TOKEN", status.getDescription());
         } else if (rule.level() == AccessLevel.ADMIN
-                || (rule.level() == AccessLevel.OPERATE && caller.kind() == Caller.Kind.USER)
+                || (rule.level() == AccessLevel.OPERATE && (caller.kind() == Caller.Kind.USER || rpc().startsWith(BackupServiceGrpc.SERVICE_NAME)))
                 || (request instanceof JoinRequest && status.isOk())) {
             control.audit().called(info(), request, status.getCode().name());
         }
@@ -235,7 +239,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     @Override
     @SuppressWarnings("unchecked") // The filtered answer has the type of the answer.
-    public synchronized void sendMessage(R message) {
+    public synchronized void sendMessage(R message) { stalledSeconds.set(0);
         if (quota != null && getMethodDescriptor().getType().serverSendsOneMessage()) {
             countAnswer(((Message) message).getSerializedSize());
         }
@@ -276,7 +280,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** Passes on the requests that are allowed. */
     private final class RequestListener extends SimpleForwardingServerCallListener<Q> {
-        RequestListener(Listener<Q> handler) {
+        private long parsedBytes;
+
+RequestListener(Listener<Q> handler) {
             super(handler);
         }
 
@@ -284,8 +290,10 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         public void onMessage(Q message) {
             if (getMethodDescriptor().getType().clientSendsOneMessage()) {
                 request = message;
+// The most that a small request can take when it is parsed. A caller can keep it by not ending the call.
+parsedBytes = quota == null ? 0 : (long) RequestSize.FIELD_BYTES * Math.min(((Message) message).getSerializedSize(), RequestSize.SMALL_BYTES); count(parsedBytes);
             } else {
-                countOnly(CALL_BYTES);
+                countOnly(STREAM_BYTES);
             }
             try {
                 if (!isPipeline) {
@@ -312,7 +320,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 deny(denial);
             }
             if (!isDenied) {
-                waitForClient(isClosed);
+                waitForClient(isClosed); count(getMethodDescriptor().getType().serverSendsOneMessage() ? -parsedBytes : 0);
                 super.onHalfClose();
             }
         }

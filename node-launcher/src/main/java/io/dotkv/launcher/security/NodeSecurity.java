@@ -1,5 +1,9 @@
 package io.dotkv.launcher.security;
 
+import io.dotkv.launcher.node.limits.RequestSize;
+import java.io.InputStream;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.grpc.MethodDescriptor;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.launcher.policy.PolicyRegister;
@@ -78,11 +82,7 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     private void protect(Path folder, Path data, long userBytes) throws IOException {
-        NodeCertificates own = new NodeCertificates(
-                folder,
-                peer -> register.known()
-                        .filter(policy -> policy.isRevoked(peer))
-                        .isPresent());
+        Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register); NodeCertificates own = new NodeCertificates(folder, revoked::contains);
         String cluster = own.name().cluster();
         Optional<JwtVerifier> jwt = options.jwtKeys == null
                 ? Optional.empty()
@@ -93,12 +93,12 @@ public final class NodeSecurity implements AutoCloseable {
         AuditTrail audit = new AuditTrail(
                 Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
         AccessControl checks =
-                new AccessControl(table, new Authenticator(cluster, register, jwt), audit, () -> isOpen, userBytes);
+                new AccessControl(table, new Authenticator(cluster, register, jwt, revoked), audit, () -> isOpen, userBytes);
         isOpen = options.isInsecure && Files.notExists(markIn(data));
         certificates = Optional.of(own);
         control = Optional.of(checks);
         everySecond(() -> closeIfEnabled(markIn(data)));
-        everySecond(checks::tick);
+        everySecond(checks::tick); everySecond(revoked::save);
         everySecond(own::reload);
         jwt.ifPresent(verifier -> everySecond(verifier::reload));
     }
@@ -141,7 +141,14 @@ public final class NodeSecurity implements AutoCloseable {
                 .orElse(service);
     }
 
-    /** The same builder of a channel to another node, with TLS if this one has certificates. */
+    /** The same request, unless parsing it would take too much memory. Those of nodes and admins are not examined. */
+public InputStream bounded(MethodDescriptor<?, ?> method, InputStream request, int maxBytes) {
+ AccessLevel level = table.of(method).level();
+ if (level == AccessLevel.NODE || level == AccessLevel.ADMIN || !(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema)) { return request; }
+ return RequestSize.checked(request, schema.getMethodDescriptor().getInputType(), level == AccessLevel.ANYONE ? RequestSize.SMALL_BYTES : maxBytes);
+}
+
+/** The same builder of a channel to another node, with TLS if this one has certificates. */
     public NettyChannelBuilder secure(NettyChannelBuilder builder) {
         certificates.ifPresentOrElse(
                 own -> InternalNettyChannelBuilder.setProtocolNegotiatorFactory(

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.security;
 
+import java.math.BigInteger;
 import static io.dotkv.launcher.policy.DeniedException.require;
 
 import com.google.common.base.Throwables;
@@ -117,10 +118,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
 
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> out) {
-        String use = request.getNode() + " "
-                + Secrets.id(Hashing.sha256()
-                        .hashBytes(request.getPublicKey().toByteArray())
-                        .toString());
+        String use = request.getNode() + " " + serialOf(request).toString(16);
         Function<AccessPolicy, Policy> spend =
                 policy -> PolicyChanges.join(policy, request.getToken(), use, System.currentTimeMillis());
         answer(out, () -> {
@@ -132,7 +130,10 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         });
     }
 
-    private void requireAuthority() {
+    /** The same for a repeated request, so that one use of a token is one certificate to revoke. */
+static BigInteger serialOf(JoinRequest request) { return new BigInteger(1, Hashing.sha256().hashBytes(request.toByteArray()).asBytes(), 0, 16); }
+
+private void requireAuthority() {
         require(authority.isPresent(), "join tokens need a node that runs with --ca, and this one does not");
     }
 
@@ -148,7 +149,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
                     .generatePublic(
                             new X509EncodedKeySpec(request.getPublicKey().toByteArray()));
             return JoinResponse.newBuilder()
-                    .setCertificate(authority.orElseThrow().issue(name, request.getHostsList(), key, VALIDITY))
+                    .setCertificate(authority.orElseThrow().issue(name, request.getHostsList(), key, VALIDITY, serialOf(request)))
                     .build();
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new DeniedException(

@@ -63,7 +63,7 @@ public final class CertificateAuthority {
         var _ = CertificateName.of(cluster, true, "any");
         KeyPair pair = newKey();
         X500Name name = subject(cluster, "DotKV CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
-        X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), validity)
+        X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), validity, newSerial())
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
         PemFiles.write(folder.resolve(TlsFiles.ROOTS), sign(builder, pair.getPrivate()));
@@ -97,7 +97,10 @@ public final class CertificateAuthority {
      * {@link IllegalArgumentException}.
      */
     public String issue(CertificateName name, List<String> hosts, PublicKey subjectKey, Duration validity)
-            throws IOException {
+            throws IOException { return issue(name, hosts, subjectKey, validity, newSerial()); }
+
+/** The same with a serial number. */
+public String issue(CertificateName name, List<String> hosts, PublicKey subjectKey, Duration validity, BigInteger serial) throws IOException {
         GeneralName[] names = Stream.concat(
                         Stream.of(new GeneralName(GeneralName.uniformResourceIdentifier, name.uri())),
                         hosts.stream().map(CertificateAuthority::host))
@@ -107,7 +110,7 @@ public final class CertificateAuthority {
                         new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth})
                 : new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
         return sign(
-                builder(name(), subject(name.cluster(), name.name()), subjectKey, validity)
+                builder(name(), subject(name.cluster(), name.name()), subjectKey, validity, serial)
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                         .addExtension(Extension.extendedKeyUsage, false, usage)
@@ -142,12 +145,12 @@ public final class CertificateAuthority {
                 .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(key.getEncoded()));
     }
 
-    private static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, PublicKey key, Duration validity)
+    private static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, PublicKey key, Duration validity, BigInteger serial)
             throws IOException {
         Instant now = Instant.now();
         return new JcaX509v3CertificateBuilder(
                         issuer,
-                        new BigInteger(127, RANDOM),
+                        serial,
                         Date.from(now.minus(CLOCK_SKEW)),
                         Date.from(now.plus(validity)),
                         subject,
@@ -165,4 +168,6 @@ public final class CertificateAuthority {
             throw new IOException("the key of the CA cannot sign", e);
         }
     }
+
+private static BigInteger newSerial() { return new BigInteger(127, RANDOM); }
 }

@@ -123,4 +123,6 @@ public final class NodeCertificates {
     SslContext client() {
         return current.client;
     }
+
+boolean isRevoked(X509Certificate peer) { return isRevoked.test(peer); }
 }

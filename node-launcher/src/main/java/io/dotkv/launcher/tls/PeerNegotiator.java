@@ -1,5 +1,9 @@
 package io.dotkv.launcher.tls;
 
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import java.security.cert.X509Certificate;
 import com.google.common.base.Throwables;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
@@ -39,15 +43,11 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        if (allowsPlaintext.getAsBoolean() && hasFailed.getAndSet(false)) {
-            return InternalProtocolNegotiators.plaintext().newHandler(http2);
-        }
-        ChannelHandler tls = InternalProtocolNegotiators.tls(certificates.client(), null, null)
-                .newHandler(http2);
+        ChannelHandler negotiation = (allowsPlaintext.getAsBoolean() && hasFailed.getAndSet(false) ? InternalProtocolNegotiators.plaintext() : InternalProtocolNegotiators.tls(certificates.client(), null, null)).newHandler(http2);
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void handlerAdded(ChannelHandlerContext context) {
-                context.pipeline().addAfter(context.name(), null, tls);
+                context.pipeline().addAfter(context.name(), null, negotiation);
             }
 
             @Override
@@ -57,12 +57,19 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
                 if (handler != null) {
                     var _ = handler.handshakeFuture().addListener(done -> ended(http2.getAuthority(), done.cause()));
                 }
-                context.pipeline().remove(this);
+                ScheduledFuture<?> check = context.executor().scheduleWithFixedDelay(() -> { if (!isAllowed(handler)) { var _ = context.close(); } }, 1, 1, TimeUnit.SECONDS);
+var _ = context.channel().closeFuture().addListener(_ -> check.cancel(false));
             }
         };
     }
 
-    private void ended(String address, @Nullable Throwable failure) {
+    /** An open connection ends when the certificate of its node is revoked, or when it has no TLS and that is required now. */
+private boolean isAllowed(@Nullable SslHandler tls) {
+ try { return tls == null ? allowsPlaintext.getAsBoolean() : !tls.handshakeFuture().isSuccess() || !certificates.isRevoked((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+ } catch (SSLPeerUnverifiedException e) { return false; }
+}
+
+private void ended(String address, @Nullable Throwable failure) {
         if (!hasFailed.getAndSet(failure != null) && failure != null) {
             LOG.warn(
                     "The TLS handshake with {} failed: {}",

@@ -1,5 +1,7 @@
 package io.dotkv.launcher.acceptance;
 
+import io.dotkv.proto.security.v1.JoinRequest;
+import io.dotkv.proto.replication.v1.PutRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -476,7 +478,7 @@ final class AccessControlTest {
                         == 0)
                 .boxed()
                 .toList();
-        assertThat(admitted).hasSize(2);
+        assertThat(admitted).hasSize(2); assertThat(manage("token list -o json")).contains(credentials.serial("j" + admitted.getFirst()));
         assertThat(run(0, "security whoami --certs ~/j" + admitted.getFirst()).out())
                 .contains("node j");
     }
@@ -556,4 +558,17 @@ final class AccessControlTest {
                     .contains("too many control frames");
         }
     }
+
+@Test void aRequestThatExpandsIsRefusedBeforeItIsParsed() throws Exception {
+ JoinRequest join = JoinRequest.newBuilder().addAllHosts(Collections.nCopies(1_000_000, "a")).build();
+ assertThatThrownBy(() -> SecurityServiceGrpc.newBlockingStub(withToken("")).withCompression("gzip").join(join)).hasMessageContaining("more than 16384 bytes");
+ GetManyRequest gets = GetManyRequest.newBuilder().addAllGets(Collections.nCopies(1_000_000, GetRequest.getDefaultInstance())).build();
+ for (String compression : List.of("gzip", "identity")) {
+  var stub = ReplicationServiceGrpc.newBlockingStub(caller("admin")).withCompression(compression);
+  assertThatThrownBy(() -> stub.getMany(gets)).hasMessageContaining("500000 fields");
+  String large = compression.repeat(100_000);
+  stub.put(PutRequest.newBuilder().setKey("large").setValue(large).build());
+  assertThat(stub.get(GetRequest.newBuilder().setKey("large").build()).getValues(0).getValue()).isEqualTo(large);
+ }
+}
 }

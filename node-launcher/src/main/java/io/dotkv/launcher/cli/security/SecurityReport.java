@@ -1,5 +1,11 @@
 package io.dotkv.launcher.cli.security;
 
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import java.util.function.Function;
+import io.dotkv.proto.cluster.v1.Member;
+import io.dotkv.proto.cluster.v1.Addresses;
 import com.google.common.collect.Maps;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Timestamps;
@@ -25,26 +31,22 @@ import java.util.function.Predicate;
 /**
  * How the members of a cluster are protected.
  *
- * @param members all of them
+ * @param members all of them, and their layers that run in other processes
  * @param answers of those that have answered, by name
  */
 public record SecurityReport(List<String> members, Map<String, GetStatusResponse> answers) {
-    /** Asks the members. */
+    private static final Map<String, Function<Addresses, String>> LAYERS = Map.of("", Addresses::getCluster, "/storage", Addresses::getStorage, "/gossip", Addresses::getGossip);
+
+/** Asks the members. */
     public static SecurityReport of(ClusterSurvey survey) {
-        return new SecurityReport(
-                survey.views().stream()
-                        .flatMap(view -> view.getMembersList().stream()
-                                .filter(member -> member.hasNumber()
-                                        || view.getClusterId().isEmpty())
-                                .map(member -> member.getNode()))
-                        .distinct()
-                        .sorted()
-                        .toList(),
-                survey.askMembers(
-                        addresses -> addresses.getCluster(),
-                        SecurityServiceGrpc.getGetStatusMethod(),
-                        GetStatusRequest.getDefaultInstance()));
-    }
+ SortedSet<String> processes = new TreeSet<>(); Map<String, GetStatusResponse> answers = new TreeMap<>();
+ List<Member> members = survey.views().stream().flatMap(view -> view.getMembersList().stream().filter(member -> member.hasNumber() || view.getClusterId().isEmpty())).toList();
+ LAYERS.forEach((suffix, layer) -> {
+  Function<Addresses, String> own = all -> suffix.isEmpty() || !layer.apply(all).equals(all.getCluster()) ? layer.apply(all) : "";
+  members.stream().filter(member -> suffix.isEmpty() || !own.apply(member.getAddresses()).isEmpty()).forEach(member -> processes.add(member.getNode() + suffix));
+  survey.askMembers(own, SecurityServiceGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance()).forEach((node, status) -> answers.put(node + suffix, status));
+ });
+ return new SecurityReport(List.copyOf(processes), answers); }
 
     static SecurityReport of(Client client) throws CallFailed {
         return of(ClusterSurvey.of(client));

@@ -61,12 +61,13 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
                         .build());
     }
 
-    @Override
+    /** Only a request with a condition is shown the value, also if it repeats the id of another: its caller may read. */
+@Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
         write(codec().add(request), request.getRequestId(), out, batch -> {
             PutResponse.Builder response =
                     PutResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
-            batch.getCurrentList().forEach(response::setCurrent);
+            if (request.hasOnlyIf()) { batch.getCurrentList().forEach(response::setCurrent); }
             return response.build();
         });
     }
@@ -76,7 +77,7 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
         write(codec().add(request), request.getRequestId(), out, batch -> {
             DeleteResponse.Builder response =
                     DeleteResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
-            batch.getCurrentList().forEach(response::setCurrent);
+            if (request.hasOnlyIf()) { batch.getCurrentList().forEach(response::setCurrent); }
             return response.build();
         });
     }
