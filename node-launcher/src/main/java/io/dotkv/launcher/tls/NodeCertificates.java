@@ -70,7 +70,7 @@ public final class NodeCertificates {
                             + Throwables.getRootCause(e).getMessage(),
                     e);
         }
-        return new Contexts(files, files.serverContext(), files.peerContext(isRevoked));
+        return new Contexts(files, files.serverContext(), files.peerContext());
     }
 
     /** Takes the files if they have changed and are valid, and warns of the expiry once a day. */

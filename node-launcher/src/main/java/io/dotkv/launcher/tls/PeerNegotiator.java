@@ -1,5 +1,6 @@
 package io.dotkv.launcher.tls;
 
+import java.security.cert.CertificateException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -55,7 +56,9 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
                 context.fireChannelActive();
                 SslHandler handler = context.pipeline().get(SslHandler.class);
                 if (handler != null) {
-                    var _ = handler.handshakeFuture().addListener(done -> ended(http2.getAuthority(), done.cause()));
+                    var _ = handler.handshakeFuture().addListener(done -> {
+// Not a part of the handshake, since a resumed session skips its checks.
+boolean isRevoked = !isAllowed(handler); ended(http2.getAuthority(), isRevoked ? new CertificateException("its certificate is revoked") : done.cause()); if (isRevoked) { var _ = context.close(); } });
                 }
                 ScheduledFuture<?> check = context.executor().scheduleWithFixedDelay(() -> { if (!isAllowed(handler)) { var _ = context.close(); } }, 1, 1, TimeUnit.SECONDS);
 var _ = context.channel().closeFuture().addListener(_ -> check.cancel(false));

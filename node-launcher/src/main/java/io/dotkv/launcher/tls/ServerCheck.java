@@ -8,16 +8,16 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Accepts a server if its certificate is valid, is that of a node of the cluster, and is not revoked. */
+/** Accepts a server if its certificate is valid, and is that of a node of the cluster. */
 final class ServerCheck extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager roots;
     private final Optional<String> cluster; private final boolean checksHost;
-    private final Predicate<X509Certificate> isRevoked;
+    
 
-    ServerCheck(X509ExtendedTrustManager roots, Optional<String> cluster, Predicate<X509Certificate> isRevoked, boolean checksHost) { this.checksHost = checksHost;
+    ServerCheck(X509ExtendedTrustManager roots, Optional<String> cluster,  boolean checksHost) { this.checksHost = checksHost;
         this.roots = roots;
         this.cluster = cluster;
-        this.isRevoked = isRevoked;
+        
     }
 
     @Override
@@ -29,9 +29,7 @@ final class ServerCheck extends X509ExtendedTrustManager {
             throw new CertificateException("its certificate is not that of a node"
                     + cluster.map(" of cluster "::concat).orElse(""));
         }
-        if (isRevoked.test(chain[0])) {
-            throw new CertificateException("its certificate is revoked");
-        }
+        
     }
 
     @Override

@@ -76,10 +76,10 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
     }
 
     /** For the connections of a client, which checks the host name too. */
-public SslContext clientContext() throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), _ -> false, true)); }
+public SslContext clientContext() throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster),  true)); }
 
 /** For connections between nodes. These reach their seeds by IP address, so only the URI name counts. */
-SslContext peerContext(Predicate<X509Certificate> isRevoked) throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), isRevoked, false)); }
+SslContext peerContext() throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster),  false)); }
 
 private SslContext connecting(ServerCheck check) throws IOException { SslContextBuilder builder = SslContextBuilder.forClient().trustManager(check); key.ifPresent(own -> builder.keyManager(own, chain)); return build(builder); }
 
