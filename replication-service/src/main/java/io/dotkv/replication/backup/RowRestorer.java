@@ -5,6 +5,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
@@ -58,6 +59,8 @@ final class RowRestorer {
         Key key = new Key(job.rename(saved.key().bytes(), Key.MAX_BYTES));
         long wallMillis = port.clock().wallMillis();
         List<Leaf> wanted = saved.row().liveAt(wallMillis).leaves();
+        // A leaf that cannot be decoded would fail every scan that passes its key.
+        var _ = Content.of(wanted);
         Topology topology = Objects.requireNonNull(port.topology().get());
         if (wanted.isEmpty()) {
             return Result.done(RestoreResult.EXPIRED);

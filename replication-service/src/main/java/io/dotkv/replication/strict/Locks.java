@@ -118,12 +118,27 @@ public final class Locks {
             Claim claim, Group before, int slot, long offset, long deadlineNanos) {
         Bytes value = Bytes.utf8(claim.lease + (offset == 0 ? "" : "+" + offset) + " " + claim.value);
         Transaction take = new Transaction(unchanged(before), List.of(new Transaction.Put(key(slot), value, 0)));
+        return Result.then(keys.write(KeySpace.LOCKS.row(claim.name), take, deadlineNanos), written -> {
+            Receipt receipt = written.receipt().orElseThrow();
+            if (!receipt.isApplied()) {
+                return Result.done(Optional.empty());
+            }
+            Holder own = new Holder(slot, claim.lease, claim.value, receipt.version() + offset, receipt.version());
+            return own.version == before.version() + 1
+                    ? Result.done(Optional.of(own))
+                    : confirm(claim, own, deadlineNanos);
+        });
+    }
+
+    /** Another holder may have come and gone since the offset was read. If it was raised, the slot is given back. */
+    private CompletionStage<Result<Optional<Holder>>> confirm(Claim claim, Holder own, long deadlineNanos) {
         return Result.then(
-                keys.write(KeySpace.LOCKS.row(claim.name), take, deadlineNanos),
-                written -> Result.done(written.receipt()
-                        .filter(Receipt::isApplied)
-                        .map(receipt -> new Holder(
-                                slot, claim.lease, claim.value, receipt.version() + offset, receipt.version()))));
+                keys.read(TOKEN_OFFSET, deadlineNanos),
+                offset -> own.token == own.version + Sequences.numberIn(offset.group())
+                        ? Result.done(Optional.of(own))
+                        : Result.then(
+                                release(claim.name, claim.lease, deadlineNanos),
+                                released -> Result.done(Optional.empty())));
     }
 
     private static List<Transaction.Condition> unchanged(Group group) {

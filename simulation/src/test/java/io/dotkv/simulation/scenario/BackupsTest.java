@@ -3,6 +3,9 @@ package io.dotkv.simulation.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
@@ -13,6 +16,8 @@ import io.dotkv.replication.backup.RestoreJob;
 import io.dotkv.replication.backup.RestoreResult;
 import io.dotkv.replication.backup.SnapshotReader;
 import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.strict.Leases;
+import io.dotkv.replication.strict.Locks;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.storage.RowPage;
@@ -138,5 +143,57 @@ class BackupsTest {
 
         assertThat(c.done(restore(n3, "copy")).rows()).containsExactly(RestoreResult.DONE_BEFORE);
         assertThat(counter("copy")).isEmpty();
+    }
+
+    @Test
+    void aRowThatNoReadCouldDecodeIsRefused() {
+        backUpACounterOf12();
+        RowPage.KeyedRow saved = rows.removeFirst();
+        Leaf leaf = saved.row().leaves().getFirst();
+        Leaf broken = new Leaf(leaf.dot(), Bytes.utf8("no path"), leaf.time(), leaf.payload());
+        rows.add(new RowPage.KeyedRow(saved.key(), new Row(List.of(broken), DotSet.EMPTY)));
+
+        assertThat(c.await(restore(n1, "copy"))).isInstanceOf(Result.Failed.class);
+        assertThat(n1.row("copy").leaves()).isEmpty();
+    }
+
+    @Test
+    void aLockThatIsTakenWhileARestoreBeginsHasTheHighestToken() {
+        Leases leases = new Leases(n1.replication().strict());
+        Locks fast = new Locks(n1.replication().strict(), leases);
+        Locks slow =
+                new Locks(n3.replication().strict(), new Leases(n3.replication().strict()));
+        String one = c.done(leases.grant(3_600_000, n1.deadlineNanos())).id();
+        String other = c.done(leases.grant(3_600_000, n1.deadlineNanos())).id();
+        boolean wasLate = false;
+        for (int step = 1; !wasLate; step++) {
+            Bytes name = Bytes.utf8("lock");
+            CompletableFuture<Result<List<Locks.Holder>>> paused = slow.acquire(
+                            new Locks.Claim(name, 2, one, ""), 0, n3.deadlineNanos())
+                    .toCompletableFuture();
+            c.pass(step * SimulatedCluster.MILLI / 4);
+            wasLate = paused.isDone();
+            n3.pause(2 * SECOND);
+            RestoreJob job = new RestoreJob(
+                    "b", new Backups.Source("other", 1, (long) step << 40), name, name, RestoreJob.Mode.ONCE, 0);
+            c.done(n1.replication().backups().begin(job, n1.deadlineNanos()));
+            Locks.Holder between =
+                    holder(fast.acquire(new Locks.Claim(name, 2, other, ""), 0, n1.deadlineNanos()), other);
+            c.done(fast.release(name, other, n1.deadlineNanos()));
+            Locks.Holder own = holder(paused, one);
+
+            assertThat(own.token() > between.token())
+                    .as("%s and %s", own, between)
+                    .isEqualTo(own.version() > between.version());
+            c.done(fast.release(name, one, n1.deadlineNanos()));
+            c.pass(5 * SECOND);
+        }
+    }
+
+    private Locks.Holder holder(CompletionStage<Result<List<Locks.Holder>>> acquired, String lease) {
+        return c.done(acquired).stream()
+                .filter(holder -> holder.lease().equals(lease))
+                .findFirst()
+                .orElseThrow();
     }
 }
