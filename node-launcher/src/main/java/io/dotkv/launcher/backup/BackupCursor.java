@@ -1,8 +1,11 @@
 package io.dotkv.launcher.backup;
 
 import com.google.common.io.ByteSource;
+import com.google.common.io.ByteStreams;
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.dotkv.proto.backup.v1.BackupRow;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** Merges the files of one partition in the order of keys. The newest file with a key decides. One thread; close it. */
 final class BackupCursor implements Closeable {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    /** No node takes a larger message. */
+    private static final int MAX_ROW_BYTES = 64 << 20;
 
     private final Closer files = Closer.create();
     private final PriorityQueue<Head> heads = new PriorityQueue<>(
@@ -56,12 +62,26 @@ final class BackupCursor implements Closeable {
     }
 
     private void advance(int age, InputStream in, ByteString after) throws IOException {
-        BackupRow row = BackupRow.parseDelimitedFrom(in);
+        BackupRow row = read(in);
         if (row != null && ORDER.compare(row.getKey(), after) <= 0) {
             throw new BackupException("the backup is damaged: the keys of a partition do not ascend.");
         } else if (row != null) {
             heads.add(new Head(row, age, in));
         }
+    }
+
+    private static @Nullable BackupRow read(InputStream in) throws IOException {
+        int first = in.read();
+        if (first < 0) {
+            return null;
+        }
+        int length = CodedInputStream.readRawVarint32(first, in);
+        if (length < 0 || length > MAX_ROW_BYTES) {
+            throw new InvalidProtocolBufferException("a row has more than 64 MiB");
+        }
+        byte[] row = new byte[length];
+        ByteStreams.readFully(in, row);
+        return BackupRow.parseFrom(row);
     }
 
     @Override

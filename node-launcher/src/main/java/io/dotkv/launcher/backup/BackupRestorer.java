@@ -35,7 +35,7 @@ public final class BackupRestorer {
     /** Checks all files and registers the restore. Returns the id of the cluster. No key is written. */
     public String begin() throws CallFailed, IOException {
         for (int partition = 0; partition < spec.getSource().getPartitions(); partition++) {
-            store.check(chain, partition);
+            store.verify(chain, partition);
         }
         return calls.call(
                         BackupServiceGrpc.getBeginRestoreMethod(),

@@ -3,9 +3,11 @@ package io.dotkv.launcher.backup;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipException;
 
 /**
  * Reads the backups in a folder or a tar file. Each has a number, and is complete when it has a manifest. Any thread.
@@ -28,6 +31,7 @@ public final class BackupStore {
     static final int FORMAT = 1;
     static final String MANIFEST = "manifest.json";
     static final String CHECKSUM = "manifest.sha256";
+    private static final int MAX_MANIFEST_BYTES = 64 << 20;
     private static final Pattern NAME = Pattern.compile("backup-(\\d{6})(/.*)?");
 
     private final Path path;
@@ -56,6 +60,8 @@ public final class BackupStore {
     public static BackupStore open(Path path) throws IOException {
         if (Files.notExists(path)) {
             throw new BackupException(path + " does not exist.");
+        } else if (Files.exists(path.resolve(CHECKSUM))) {
+            throw new BackupException(path + " is one backup. Name the folder that contains it.");
         } else if (!Files.isDirectory(path)) {
             Map<String, ByteSource> entries = TarFile.read(path);
             return new BackupStore(path, entries.keySet().stream(), name -> Optional.ofNullable(entries.get(name)));
@@ -93,22 +99,27 @@ public final class BackupStore {
         return numbers.reversed().stream().filter(this::isComplete).findFirst().orElse(0);
     }
 
+    /** The highest number, also of an incomplete backup; 0 if there is none. */
+    public int last() {
+        return numbers.isEmpty() ? 0 : numbers.getLast();
+    }
+
     /** Reads and checks the manifest of a backup; with 0, of the newest. */
     public Backup backup(int wanted) throws IOException {
         int number = wanted == 0 ? newest() : wanted;
         if (!isComplete(number)) {
             throw new BackupException(path + " has no complete backup" + (wanted == 0 ? "." : " " + wanted + "."));
         }
-        String json =
-                file(number, MANIFEST).asCharSource(StandardCharsets.UTF_8).read();
-        if (!checksumOf(json)
-                .equals(file(number, CHECKSUM)
-                        .asCharSource(StandardCharsets.UTF_8)
-                        .read())) {
+        String json = text(number, MANIFEST);
+        if (!checksumOf(json).equals(text(number, CHECKSUM))) {
             throw damaged(number, MANIFEST, "its checksum is wrong");
         }
         BackupManifest.Builder manifest = BackupManifest.newBuilder();
-        JsonFormat.parser().ignoringUnknownFields().merge(json, manifest);
+        try {
+            JsonFormat.parser().ignoringUnknownFields().merge(json, manifest);
+        } catch (InvalidProtocolBufferException e) {
+            throw damaged(number, MANIFEST, "it cannot be decoded");
+        }
         if (manifest.getFormat() != FORMAT) {
             throw new BackupException("backup " + number + " has format " + manifest.getFormat()
                     + ". Use the version of DotKV that wrote it.");
@@ -134,7 +145,7 @@ public final class BackupStore {
     }
 
     /** Compares the files of a partition with their checksums. */
-    public void check(List<Backup> chain, int partition) throws IOException {
+    void check(List<Backup> chain, int partition) throws IOException {
         for (Backup backup : chain) {
             String sha256 = file(backup.number, partitionFile(partition))
                     .hash(Hashing.sha256())
@@ -153,6 +164,11 @@ public final class BackupStore {
             while (rows.next() != null) {
                 count++;
             }
+        } catch (InvalidProtocolBufferException | ZipException | EOFException e) {
+            throw damaged(
+                    chain.getFirst().number,
+                    partitionFile(partition),
+                    "it, or a file that it continues, cannot be decoded (" + e.getMessage() + ")");
         }
         if (count != chain.getFirst().manifest.getPartitions(partition).getRows()) {
             throw damaged(chain.getFirst().number, partitionFile(partition), "it has a wrong number of rows");
@@ -167,6 +183,14 @@ public final class BackupStore {
             sources.add(file(backup.number, partitionFile(partition)));
         }
         return new BackupCursor(sources);
+    }
+
+    private String text(int number, String name) throws IOException {
+        ByteSource file = file(number, name);
+        if (file.slice(0, MAX_MANIFEST_BYTES + 1L).size() > MAX_MANIFEST_BYTES) {
+            throw damaged(number, name, "it has more than 64 MiB");
+        }
+        return file.asCharSource(StandardCharsets.UTF_8).read();
     }
 
     private ByteSource file(int number, String name) throws BackupException {

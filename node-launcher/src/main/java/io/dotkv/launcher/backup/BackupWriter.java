@@ -62,7 +62,7 @@ public final class BackupWriter {
         try (FileChannel _ = lock(folder);
                 PendingFile file = new PendingFile(tar)) {
             BackupStore store = BackupStore.open(folder);
-            BackupStore.Backup backup = resumes && store.newest() > 0 ? store.backup(0) : create(folder);
+            BackupStore.Backup backup = resumes && store.isComplete(store.last()) ? store.backup(0) : create(folder);
             List<String> names = Stream.concat(
                             Stream.of(BackupStore.MANIFEST, BackupStore.CHECKSUM),
                             IntStream.range(0, backup.manifest().getPartitionsCount())
@@ -94,11 +94,12 @@ public final class BackupWriter {
         DescribeSourceResponse source =
                 calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
         BackupStore store = BackupStore.open(root);
-        int number = store.newest() + 1;
+        // An incomplete backup must not stay above a new one: resumed later, its old rows would pass as the newest.
+        int number = Math.max(store.newest() + 1, store.last());
         Path folder = root.resolve(BackupStore.nameOf(number, ""));
         BackupManifest.Builder manifest = BackupManifest.newBuilder();
         if (!resumes || !read(folder.resolve(PROGRESS).resolve(STARTED), manifest)) {
-            manifest = begin(store, folder, source);
+            manifest = begin(store, number, folder, source);
         }
         requireSameCluster(manifest.getSource(), source);
         List<BackupStore.Backup> parents = manifest.getParentId().isEmpty() ? List.of() : store.chain(number - 1);
@@ -112,14 +113,14 @@ public final class BackupWriter {
         return new BackupStore.Backup(number, manifest.build());
     }
 
-    private BackupManifest.Builder begin(BackupStore store, Path folder, DescribeSourceResponse source)
+    private BackupManifest.Builder begin(BackupStore store, int number, Path folder, DescribeSourceResponse source)
             throws IOException {
         BackupManifest.Builder manifest = BackupManifest.newBuilder()
                 .setFormat(BackupStore.FORMAT)
                 .setId(UUID.randomUUID().toString())
                 .setSource(source)
                 .setStarted(Timestamps.now());
-        if (isIncremental && store.newest() > 0) {
+        if (isIncremental && store.isComplete(number - 1)) {
             BackupManifest parent = store.backup(0).manifest();
             requireSameCluster(parent.getSource(), source);
             manifest.setParentId(parent.getId());

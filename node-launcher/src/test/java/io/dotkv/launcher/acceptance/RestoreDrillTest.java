@@ -50,6 +50,7 @@ final class RestoreDrillTest {
             backUpFully(lost);
             backUpChanges(lost);
             restoreBesideLivingData();
+            replaceAnIncompleteBackupWhoseParentsAreDeleted();
             ok("next t/ids --count 1000");
             token = lock();
         }
@@ -150,6 +151,16 @@ final class RestoreDrillTest {
         assertThat(ok("restore --backup 1 --prefix t/del --mode missing -o raw " + backups))
                 .isEqualTo("1");
         ok("get t/deleted");
+        assertThat(run(5, "restore --prefix t/new --into= --mode missing " + tar)
+                        .err())
+                .contains("stops here again");
+    }
+
+    private void replaceAnIncompleteBackupWhoseParentsAreDeleted() throws IOException {
+        Path stale = Files.createDirectories(folder.resolve("pruned/backup-000003/progress"));
+        assertThat(ok("backup create --incremental " + folder.resolve("pruned")))
+                .contains("full");
+        assertThat(stale).doesNotExist();
     }
 
     private void refuseDamage() throws IOException {

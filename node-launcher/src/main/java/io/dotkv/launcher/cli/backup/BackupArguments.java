@@ -1,6 +1,7 @@
 package io.dotkv.launcher.cli.backup;
 
 import io.dotkv.launcher.backup.BackupStore;
+import io.dotkv.launcher.cli.format.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
@@ -17,8 +18,12 @@ final class BackupArguments {
             description = "The number from backup list. Default: the newest complete backup.")
     private int number;
 
-    BackupStore open() throws IOException {
-        return BackupStore.open(path);
+    BackupStore open(Console console) throws IOException {
+        BackupStore store = BackupStore.open(path);
+        if (number == 0 && store.last() > store.newest()) {
+            console.say("backup " + store.last() + " is incomplete or has lost its manifest, and is ignored.");
+        }
+        return store;
     }
 
     int number() {

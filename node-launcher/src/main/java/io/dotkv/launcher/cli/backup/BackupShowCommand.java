@@ -35,7 +35,7 @@ final class BackupShowCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
-        BackupStore.Backup backup = selected.open().backup(selected.number());
+        BackupStore.Backup backup = selected.open(console).backup(selected.number());
         switch (output.form()) {
             case RAW -> console.out().println(backup.manifest().getId());
             case JSON -> console.out().println(Json.of(backup.manifest()));

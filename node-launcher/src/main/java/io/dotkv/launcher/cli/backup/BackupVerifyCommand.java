@@ -36,7 +36,7 @@ final class BackupVerifyCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
-        BackupStore store = selected.open();
+        BackupStore store = selected.open(console);
         List<BackupStore.Backup> chain = store.chain(selected.number());
         int partitions = chain.getFirst().manifest().getPartitionsCount();
         try (BackupProgress progress = new BackupProgress(console)) {

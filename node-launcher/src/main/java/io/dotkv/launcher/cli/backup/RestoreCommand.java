@@ -13,6 +13,7 @@ import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.cli.option.PrefixOption;
 import io.dotkv.launcher.client.CallFailed;
+import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.RestoreMode;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
@@ -96,7 +97,7 @@ public final class RestoreCommand extends ConsoleCommand {
     @Override
     public Integer call() throws CallFailed, IOException {
         UsageException.refuse(sequenceGap < 0, "--sequence-gap is 0 or more, not " + sequenceGap);
-        BackupStore store = selected.open();
+        BackupStore store = selected.open(console);
         List<BackupStore.Backup> chain = store.chain(selected.number());
         BackupManifest manifest = chain.getFirst().manifest();
         RestoreRowsResponse total;
@@ -112,7 +113,10 @@ public final class RestoreCommand extends ConsoleCommand {
             try {
                 total = restorer.restore(clusterId);
             } catch (CallFailed failure) {
-                throw failure.afterOtherWrites("The restore is incomplete. The same command continues it.");
+                throw failure.afterOtherWrites(
+                        failure.verdict() == RetryDecision.REFUSED
+                                ? "The restore is incomplete, and stops here again unless the cause is removed."
+                                : "The restore is incomplete. The same command continues it.");
             }
         }
         print(total);
