@@ -9,7 +9,7 @@
  * passes {@link io.dotkv.gossip.GossipSettings} and {@link io.dotkv.gossip.GossipPorts} with a
  * {@link io.dotkv.gossip.GenerationStore}, such as {@link io.dotkv.gossip.system.FileGenerationStore}. Over gRPC:
  * {@link io.dotkv.gossip.grpc.GossipGrpcService}, {@link io.dotkv.gossip.grpc.GrpcGossipTransport} and
- * {@link io.dotkv.gossip.grpc.RemoteGossip}.
+ * {@link io.dotkv.gossip.grpc.RemoteGossip}. For metrics: {@link io.dotkv.gossip.GossipStatistics}.
  */
 @NullMarked
 package io.dotkv.gossip;

@@ -67,4 +67,11 @@ public record ReplicationStatus(
             String trouble,
             long troubleSinceNanos,
             long failures) {}
+
+    /**
+     * The stream to the storage of another node.
+     *
+     * @param unanswered how many calls wait for its answer
+     */
+    public record StreamStatus(NodeId node, boolean isReachable, int unanswered) {}
 }

@@ -3,7 +3,7 @@ package io.dotkv.simulation;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.simulated.ForwardingEngine;
+import io.dotkv.storage.engine.ForwardingEngine;
 import java.util.function.UnaryOperator;
 
 /** What can be planted in an engine. */

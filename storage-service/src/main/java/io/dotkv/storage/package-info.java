@@ -35,7 +35,7 @@
  * {@link io.dotkv.storage.grpc.codec.ProcessInfo}. <li><b>Recovery.</b>
  * {@link io.dotkv.storage.replica.store.PartitionStore} reads the clocks of a stopped node from a
  * {@link io.dotkv.storage.engine.View}. <li><b>Simulation.</b> {@link io.dotkv.storage.simulated.CrashingEngine},
- * {@link io.dotkv.storage.simulated.ForwardingEngine} and {@link io.dotkv.storage.replica.store.StorageRecord}.
+ * {@link io.dotkv.storage.engine.ForwardingEngine} and {@link io.dotkv.storage.replica.store.StorageRecord}.
  * <li><b>Strict keys.</b> The calls are {@link io.dotkv.storage.strict.PaxosCall},
  *   {@link io.dotkv.storage.strict.PaxosReply}, {@link io.dotkv.storage.strict.PartitionBallot},
  *   {@link io.dotkv.storage.strict.BallotPromise}. The values are {@link io.dotkv.storage.strict.KeySpace},
@@ -46,6 +46,8 @@
  *   {@link io.dotkv.storage.feed.FeedPage}, {@link io.dotkv.storage.feed.KeyChange},
  *   {@link io.dotkv.storage.feed.Retention}.
  * <li><b>Backups.</b> {@link io.dotkv.storage.grpc.codec.AlgebraCodec} encodes their leaves and clocks.
+ * <li><b>Metrics.</b> {@link io.dotkv.storage.shard.StorageStatistics},
+ *   {@link io.dotkv.storage.rocksdb.RocksStatistics}.
  * </ol>
  *
  * <p>Inside, {@code AssignedReplicas} holds the {@code StorageState}. Writes wait for a shard

@@ -42,6 +42,7 @@ import java.util.function.IntFunction;
 final class ClusterNode {
     private final ClusterSettings settings;
     private final MemberTable table;
+    private final LocalHealth localHealth;
     private final Membership membership;
     private final Bootstrap bootstrap;
     private final RegisterNode register;
@@ -57,8 +58,7 @@ final class ClusterNode {
         DurableState state = start.state();
         this.settings = settings;
         this.table = Membership.table(state.own(settings).since(now.wallMillis()), state.members());
-        LocalHealth localHealth =
-                new LocalHealth(settings.detection().lifeguard().maxScore());
+        this.localHealth = new LocalHealth(settings.detection().lifeguard().maxScore());
         FailureDetector detector = new FailureDetector(settings, localHealth, random.fork());
         RandomSource contacts = random.fork();
         Dissemination dissemination = new Dissemination(settings.self(), random.fork());
@@ -74,6 +74,10 @@ final class ClusterNode {
 
     Membership membership() {
         return membership;
+    }
+
+    ClusterStatistics statistics() {
+        return new ClusterStatistics(view(), localHealth.score(), register.rounds(), register.failedRounds());
     }
 
     Probing probing() {

@@ -129,6 +129,11 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
         return loop.call(now -> completed(node.view()));
     }
 
+    /** The view, with what only this node knows of itself. */
+    public CompletionStage<ClusterStatistics> statistics() {
+        return loop.call(now -> completed(node.statistics()));
+    }
+
     private static <T> CompletionStage<T> completed(T answer) {
         return CompletableFuture.completedStage(answer);
     }

@@ -39,4 +39,9 @@ public final class LocalHealth {
     int multiplier() {
         return score + 1;
     }
+
+    /** 0 for a healthy node. */
+    public int score() {
+        return score;
+    }
 }

@@ -76,6 +76,10 @@ final class LocalRegister {
         return chosen.map(value -> value.state().version()).orElse(0L);
     }
 
+    Optional<Proposer> proposer() {
+        return Optional.ofNullable(proposer);
+    }
+
     AcceptorRecord acceptorRecord() {
         return acceptor.record();
     }

@@ -12,6 +12,7 @@ import io.dotkv.cluster.register.paxos.Accepted;
 import io.dotkv.cluster.register.paxos.AcceptorAnswer;
 import io.dotkv.cluster.register.paxos.AcceptorQuestion;
 import io.dotkv.cluster.register.paxos.AcceptorRecord;
+import io.dotkv.cluster.register.paxos.Proposer;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.register.state.DepartedMember;
 import io.dotkv.cluster.register.state.MemberChange;
@@ -75,6 +76,16 @@ public final class RegisterNode {
     /** The newest value, if it is newer than that version. */
     public Optional<Accepted> newerThan(long version) {
         return register.newerThan(version);
+    }
+
+    /** How many ballots this node has begun. */
+    public long rounds() {
+        return register.proposer().map(Proposer::rounds).orElse(0L);
+    }
+
+    /** How many of them were outbid or timed out. */
+    public long failedRounds() {
+        return register.proposer().map(Proposer::failedRounds).orElse(0L);
     }
 
     /** How many acceptors the register has; 0 before the cluster has formed. */

@@ -62,6 +62,12 @@ public final class DemoCommand extends ConsoleCommand {
             description = "Port of the first node; the others use the next ports. Default: ${DEFAULT-VALUE}.")
     private int port = 3001;
 
+    @Option(
+            names = "--metrics-port",
+            paramLabel = "PORT",
+            description = "Port for the metrics of the first node; the others use the next ports. Default: off.")
+    private int metricsPort;
+
     public DemoCommand(Console console) {
         super(console);
     }
@@ -71,6 +77,7 @@ public final class DemoCommand extends ConsoleCommand {
         refuse(
                 nodes < 1 || nodes > MOST_NODES || port < 1 || port + nodes > 65_536,
                 "--nodes is 1 to 9, and the ports from --port on must exist");
+        refuse(metricsPort < 0 || metricsPort + nodes > 65_536, "the ports from --metrics-port on must exist");
         Optional<Program> program = Program.running();
         if (program.isEmpty()) {
             console.say("the demo starts more dotkv processes, and their start script was not found.");
@@ -88,7 +95,12 @@ public final class DemoCommand extends ConsoleCommand {
 
     private int run(Program program, Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
-        Demo demo = new Demo(console, program, plan(nodes, port, folder), folder);
+        List<DemoNode> plan = plan(nodes, port, folder).stream()
+                .map(node -> metricsPort == 0
+                        ? node
+                        : node.withMetrics(metricsPort + node.listen().port() - port))
+                .toList();
+        Demo demo = new Demo(console, program, plan, folder);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));
         console.out()
                 .println("Starting " + nodes + (nodes == 1 ? " node" : " nodes") + "; data in " + folder

@@ -18,6 +18,8 @@ import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.connection.FileLimits;
 import io.dotkv.launcher.live.LiveSettings;
 import io.dotkv.launcher.live.ReplicationLimits;
+import io.dotkv.launcher.metrics.Canary;
+import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.node.limits.MemoryPlan;
 import io.dotkv.launcher.trace.Diagnostics;
 import io.dotkv.node.NodeAssembly;
@@ -78,6 +80,7 @@ final class Layers {
 
     private final NodeSettings settings;
     private final Ports ports;
+    private final NodeMetrics metrics;
     private final NodeAssembly assembly;
     private final ExchangeSettings exchange;
     private final PeerStorages peers;
@@ -89,9 +92,10 @@ final class Layers {
     private @Nullable LocalReplication replication;
 
     /** @param fatal is told when the process cannot go on */
-    Layers(NodeSettings settings, Ports ports, Consumer<Throwable> fatal) {
+    Layers(NodeSettings settings, Ports ports, NodeMetrics metrics, Consumer<Throwable> fatal) {
         this.settings = settings;
         this.ports = ports;
+        this.metrics = metrics;
         this.assembly = new NodeAssembly(
                 new NodeAssembly.ProcessPorts(ports.clock(), ports.scheduler(), ports.planner(), ports::random, fatal));
         ExchangeSettings defaults = ExchangeSettings.defaults();
@@ -119,6 +123,8 @@ final class Layers {
             // Only to learn the users.
             var _ = attach();
         }
+        metrics.observe(storage, gossip, cluster, replication);
+        services.replaceAll(metrics::metered);
         services.replaceAll(diagnostics::observed);
         services.add(diagnostics.service());
     }
@@ -164,7 +170,7 @@ final class Layers {
                 usual.replicas().keyLimits().withSiblings(choice.maxSiblings()).withLeafBytes(settings.maxKeyBytes());
         long queueBytes = settings.memory().ofHeap(QUEUES) / usual.threads().shards();
         storage = assembly.storage(
-                engine,
+                metrics.metered(engine),
                 identity,
                 usual.with(usual.replicas().withKeyLimits(limits).with(choice.retention()))
                         .with(usual.shards().withQueueBytes(queueBytes)),
@@ -204,7 +210,7 @@ final class Layers {
                 clusterSettings(),
                 store,
                 news,
-                new GrpcClusterTransport(ports.channels()::to, ports.resolver()),
+                metrics.metered(new GrpcClusterTransport(ports.channels()::to, ports.resolver())),
                 ports::secureBytes);
         ports.security().follow(cluster);
         services.add(new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner()));
@@ -237,6 +243,10 @@ final class Layers {
         LocalReplication local = assembly.replication(
                 members, own, peers, new GrpcPullPrompt(ports.channels()::to), replicationSettings());
         replication = local;
+        if (settings.metrics().hasCanary()) {
+            assembly.onStart(
+                    new Canary(local, ports.clock(), ports.scheduler(), ports.random(), metrics.canary())::start);
+        }
         ReplicationLimits.register(live(), local, settings.live(), settings.scrub());
         NodeSettings.RequestLimits limits = settings.requests();
         ReplicationGrpcSettings rpcs = new ReplicationGrpcSettings(
@@ -246,8 +256,8 @@ final class Layers {
                 ReplicationGrpcSettings.defaults().pipelineInFlight(),
                 settings.memory().ofHeap(PIPELINE_ANSWERS),
                 limits.isSloppy());
-        BindableService service =
-                new ReplicationGrpcService(local, local.admin(), ports.clock(), new RequestIds(ports.random()), rpcs);
+        BindableService service = new ReplicationGrpcService(
+                metrics.metered(local), local.admin(), ports.clock(), new RequestIds(ports.random()), rpcs);
         CoordinatorHeader header = new CoordinatorHeader(settings.name().name(), ports.clock(), ports.scheduler());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);
         services.add(() -> ServerInterceptors.intercept(service, header, layout));

@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.launcher.child.ParentWatch;
 import io.dotkv.launcher.cli.format.FileErrors;
 import io.dotkv.launcher.connection.FileLimits;
+import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.node.limits.OwnMemory;
 import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
@@ -12,6 +13,7 @@ import io.dotkv.storage.engine.EngineException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,7 @@ final class Node {
     private static final long STREAMS_MILLIS = 200;
 
     private final NodeSettings settings;
+    private final NodeMetrics metrics;
     private final Ports ports;
     private final Layers layers;
     private final NodeServer server;
@@ -47,13 +50,14 @@ final class Node {
     private volatile boolean failed;
     private boolean serving;
 
-    private Node(NodeSettings settings) throws IOException {
+    private Node(NodeSettings settings, NodeMetrics metrics) throws IOException {
+        this.metrics = metrics;
         this.settings = settings;
         NodeSecurity security = NodeSecurity.open(
                 settings.security(), settings.data(), settings.memory().network() / 8);
         this.ports = new Ports(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
-        this.layers = new Layers(settings, ports, this::fail);
+        this.layers = new Layers(settings, ports, metrics, this::fail);
         layers.build();
         this.server = new NodeServer(
                 settings.listen().socketAddress(),
@@ -61,7 +65,8 @@ final class Node {
                 security,
                 settings.wireCompression(),
                 settings.memory().network(),
-                layers.services());
+                layers.services(),
+                metrics.tracers());
     }
 
     /** Runs a node until the process is told to end; the exit code. */
@@ -72,8 +77,10 @@ final class Node {
         }
         Node node;
         try {
+            NodeMetrics metrics =
+                    new NodeMetrics(settings.metrics(), settings.name().name(), Optional.empty());
             DataFolder.prepare(settings);
-            node = new Node(settings);
+            node = new Node(settings, metrics);
         } catch (IOException | EngineException e) {
             LOG.error("node {} cannot start: {}{}", settings.name(), e.getMessage(), FileErrors.behind(e));
             return FAILED;
@@ -214,6 +221,7 @@ final class Node {
         LOG.info("node {} stops", settings.name());
         server.leaveService();
         drain(layers.replication());
+        metrics.close();
         layers.leave();
         try {
             server.stop(STREAMS_MILLIS);

@@ -7,6 +7,7 @@ import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.HostPortConverter;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.live.LiveOptions;
+import io.dotkv.launcher.metrics.MetricsOptions;
 import io.dotkv.launcher.node.limits.MemoryOptions;
 import io.dotkv.launcher.security.SecurityOptions;
 import io.dotkv.replication.ports.ScrubSettings;
@@ -154,6 +155,9 @@ public final class NodeCommand implements Callable<Integer> {
     @Mixin
     private RetainOption retain = new RetainOption();
 
+    @Mixin
+    private MetricsOptions metrics = new MetricsOptions();
+
     @Option(
             names = "--default-deadline-ms",
             paramLabel = "MS",
@@ -238,6 +242,7 @@ public final class NodeCommand implements Callable<Integer> {
                 live.choice(),
                 wireCompression,
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
+                metrics.settings(running.contains(Service.REPLICATION)),
                 memory.plan(maxValueBytes),
                 security.checkedFor(nodeName().name(), listen),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));

@@ -23,6 +23,7 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
@@ -88,7 +89,8 @@ final class NodeServer {
             NodeSecurity security,
             WireCompression compression,
             long networkBytes,
-            List<BindableService> services) {
+            List<BindableService> services,
+            List<ServerStreamTracer.Factory> tracers) {
         this.connections = new Connections(
                 FileLimits.ofProcess().connections(), security.connectionsPerAddress(), System::nanoTime);
         this.tls = security.certificates().map(own -> own::server);
@@ -111,6 +113,7 @@ final class NodeServer {
                 .keepAliveTime(IDLE_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(new IncomingRequests(networkBytes / 3));
+        tracers.forEach(builder::addStreamTracerFactory);
         compression.ofAnswers().forEach(builder::intercept);
         ParsedRequests parsed = new ParsedRequests(networkBytes / 4, security);
         Stream.of(

@@ -5,6 +5,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.live.LiveOptions;
 import io.dotkv.launcher.live.LiveSettings;
+import io.dotkv.launcher.metrics.MetricsSettings;
 import io.dotkv.launcher.node.limits.MemoryPlan;
 import io.dotkv.launcher.security.SecurityOptions;
 import io.dotkv.replication.ports.ReplicationSettings;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
  * @param live the log, tracing and admission
  * @param wireCompression how messages to other nodes are compressed
  * @param scrub how the replicas of the node are scrubbed in the background
+ * @param metrics where metrics go
  * @param memory how the memory is divided
  * @param security TLS, authentication and the audit log
  * @param parentPid the process to end with
@@ -59,6 +61,7 @@ record NodeSettings(
         LiveOptions.Choice live,
         WireCompression wireCompression,
         ScrubSettings scrub,
+        MetricsSettings metrics,
         MemoryPlan memory,
         SecurityOptions security,
         OptionalLong parentPid) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.replication.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.engine.EngineException;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -59,7 +61,8 @@ class DataFolderTest {
         Started(NodeSettings settings) throws IOException {
             DataFolder.prepare(settings);
             ports = new Ports(1, settings.wireCompression(), NodeSecurity.none());
-            layers = new Layers(settings, ports, failure -> {});
+            layers = new Layers(
+                    settings, ports, new NodeMetrics(settings.metrics(), "n", Optional.empty()), failure -> {});
             try {
                 layers.build();
             } catch (IOException | EngineException e) {

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.metrics.MetricsSettings;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.Owner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +43,19 @@ class NodeCommandTest {
         new FileIdentityStore(NodeSettings.identityIn(data), false)
                 .save(new Identity(
                         new Owner("cluster", node, 1), 1, List.of(1L), "storage", "machine", false, false, 1));
+    }
+
+    @Test
+    void metricsOptionsAreChecked() {
+        assertThat(settings().metrics()).isEqualTo(new MetricsSettings(Optional.empty(), Optional.empty(), false));
+        assertThat(settings("--otlp-metrics", "https://host/own").metrics().otlp())
+                .contains(URI.create("https://host/own"));
+        for (String url : List.of("host:4318", "http://", "http://user:secret@host")) {
+            assertThatThrownBy(() -> settings("--otlp-metrics", url))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessageNotContaining("secret");
+        }
+        assertThatThrownBy(() -> settings("--services", "storage", "--canary")).hasMessageContaining("--canary is for");
     }
 
     @Test

@@ -35,6 +35,7 @@ class StrangersTest {
             NodeSecurity.none(),
             WireCompression.NONE,
             64L << 20,
+            List.of(),
             List.of());
 
     @BeforeEach

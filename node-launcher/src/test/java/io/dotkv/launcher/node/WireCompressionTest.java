@@ -58,7 +58,8 @@ class WireCompressionTest {
                 NodeSecurity.none(),
                 answerer,
                 64L << 20,
-                List.of(new Echo()));
+                List.of(new Echo()),
+                List.of());
         server.start();
         PeerChannels channels = new PeerChannels(loops, caller, NodeSecurity.none());
         Sizes sizes = new Sizes();

@@ -44,6 +44,7 @@ import io.dotkv.replication.strict.GroupSweeper;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.Storage;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -296,6 +297,18 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 own == null || own.isAssigned(),
                 requests.admission().inFlight() + scans.admission().inFlight(),
                 admin.pulls());
+    }
+
+    /** The streams to the storages of other nodes. */
+    public List<ReplicationStatus.StreamStatus> streams() {
+        Topology current = topology;
+        return current == null
+                ? List.of()
+                : current.all().stream()
+                        .filter(replica -> !replica.isOwn())
+                        .map(replica -> new ReplicationStatus.StreamStatus(
+                                replica.node(), replica.isReachable(), replica.unanswered()))
+                        .toList();
     }
 
     /** Whether there is a cluster, and a storage of it that can be asked: the own one if a replica of it votes. */

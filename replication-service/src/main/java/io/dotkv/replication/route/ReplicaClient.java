@@ -161,7 +161,7 @@ public final class ReplicaClient {
         return nowNanos - changedNanos;
     }
 
-    int unanswered() {
+    public int unanswered() {
         return calls.get();
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.storage.local;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.Outcome;
@@ -33,6 +34,7 @@ final class AssignedReplicas {
     private final StartupCheck startup;
     private final ReplicaOpener opener;
     private final List<Shard> shards;
+    private final AtomicLongMap<Refusal.Reason> refusals = AtomicLongMap.create();
     private final ReleasedReplicas released;
     private final PossibleLoss loss;
     private final AtomicReference<@Nullable StorageState> state = new AtomicReference<>();
@@ -217,7 +219,7 @@ final class AssignedReplicas {
         }
         List<Replica> held = opener.emptied(assignment, before.held(), outdated);
         held.forEach(replica -> replica.bootedIn(bootEpoch));
-        return show(new StorageState(before.assignment(), null, held, shards));
+        return show(new StorageState(before.assignment(), null, held, shards, refusals));
     }
 
     /** Changes a replica when the turn comes at its shard. */
@@ -271,7 +273,7 @@ final class AssignedReplicas {
         }
         List<Replica> staying = released.release(assignment, before == null ? List.of() : before.held());
         List<Replica> held = opener.open(assignment, staying, losesVote);
-        StorageState taken = new StorageState(assignment, actor, held, shards);
+        StorageState taken = new StorageState(assignment, actor, held, shards, refusals);
         tellReplicas(taken, assignment);
         return show(taken);
     }
@@ -298,5 +300,10 @@ final class AssignedReplicas {
                 .filter(replica -> !replica.reading().voting())
                 .map(Replica::partition)
                 .toList();
+    }
+
+    /** How many calls the replicas have refused for a reason. Any thread. */
+    long refusals(Refusal.Reason reason) {
+        return refusals.get(reason);
     }
 }

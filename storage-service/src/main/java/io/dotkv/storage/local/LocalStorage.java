@@ -1,5 +1,6 @@
 package io.dotkv.storage.local;
 
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -34,6 +35,7 @@ import io.dotkv.storage.replica.watch.FeedReads;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
+import io.dotkv.storage.shard.StorageStatistics;
 import io.dotkv.storage.strict.PaxosCall;
 import io.dotkv.storage.strict.PaxosReply;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -314,6 +317,19 @@ public final class LocalStorage implements Storage {
                 hints,
                 new StorageDescription.Load(copies.requests(), queued(), engine.freeBytes(), copies.transfers()),
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));
+    }
+
+    /** The queues and refusals. Does not wait for a reader, so it also answers under overload. */
+    public StorageStatistics statistics() {
+        return new StorageStatistics(
+                shards.stream().map(Shard::queued).toList(),
+                readers.queued(),
+                Maps.toMap(List.of(Refusal.Reason.values()), assigned::refusals));
+    }
+
+    /** Sets who is told the number of tasks of each group commit, on the thread of its shard. */
+    public void onCommit(IntConsumer listener) {
+        shards.forEach(shard -> shard.onCommit(listener));
     }
 
     private int queued() {

@@ -1,5 +1,6 @@
 package io.dotkv.storage.local;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -30,6 +31,7 @@ public final class StorageState {
     private final @Nullable Replica[] replicas;
     private final List<Replica> held;
     private final List<Shard> shards;
+    private final AtomicLongMap<Refusal.Reason> refusals;
 
     /** What was found for a request. */
     sealed interface Lookup {}
@@ -45,7 +47,13 @@ public final class StorageState {
     /** Why no replica takes the request. */
     record NotTaken(Refusal refusal) implements Lookup {}
 
-    StorageState(Assignment assignment, @Nullable Actor actor, List<Replica> held, List<Shard> shards) {
+    StorageState(
+            Assignment assignment,
+            @Nullable Actor actor,
+            List<Replica> held,
+            List<Shard> shards,
+            AtomicLongMap<Refusal.Reason> refusals) {
+        this.refusals = refusals;
         this.shards = shards;
         this.held =
                 held.stream().sorted(Comparator.comparing(Replica::partition)).toList();
@@ -131,6 +139,7 @@ public final class StorageState {
     }
 
     Refusal refuse(Refusal.Reason reason, String detail) {
+        refusals.incrementAndGet(reason);
         return new Refusal(reason, placement(), detail);
     }
 
@@ -149,6 +158,7 @@ public final class StorageState {
 
     /** @param known what the replica knows, which can be newer than this state */
     Refusal stale(long placement, long known) {
+        refusals.incrementAndGet(Refusal.Reason.STALE_PLACEMENT);
         long newest = Math.max(known, placement());
         return new Refusal(
                 Refusal.Reason.STALE_PLACEMENT,

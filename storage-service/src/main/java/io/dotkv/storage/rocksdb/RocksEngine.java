@@ -184,6 +184,11 @@ public final class RocksEngine implements Engine {
         return call("look at", () -> db.getLongProperty("rocksdb.is-write-stopped")) != 0;
     }
 
+    /** The levels, stalls and memory. */
+    public RocksStatistics statistics() {
+        return call("read statistics", () -> RocksStatistics.of(db));
+    }
+
     @Override
     public long estimateEntries() {
         return call("count", () -> db.getLongProperty("rocksdb.estimate-num-keys"));

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ public final class Shard {
     /** Whether the last batch was written and not synced. */
     private boolean isLogAhead;
 
+    private volatile IntConsumer onCommit = _ -> {};
     private volatile boolean stopping;
     private volatile boolean finished;
 
@@ -72,6 +74,11 @@ public final class Shard {
 
     public void start() {
         driver.start(this);
+    }
+
+    /** Sets who is told the number of tasks of each batch, on the thread of the shard. */
+    public void onCommit(IntConsumer listener) {
+        onCommit = listener;
     }
 
     /** Replaces the replicas that get upkeep. */
@@ -206,6 +213,7 @@ public final class Shard {
             return;
         }
         begun.forEach(task -> end(task::durable));
+        onCommit.accept(begun.size());
         begun.clear();
         changed.clear();
     }

@@ -1,6 +1,7 @@
 package io.dotkv.storage.simulated;
 
 import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.engine.ForwardingEngine;
 import io.dotkv.storage.engine.MemoryEngine;
 import java.util.ArrayList;
 import java.util.List;

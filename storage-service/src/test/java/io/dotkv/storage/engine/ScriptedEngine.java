@@ -1,6 +1,5 @@
 package io.dotkv.storage.engine;
 
-import io.dotkv.storage.simulated.ForwardingEngine;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 

@@ -32,6 +32,8 @@ public class Proposer {
     private long highestRound;
     private @Nullable ProposalRound attempt;
     private int failures;
+    private long rounds;
+    private long failedRounds;
     private long nextBallotNanos;
     private long giveUpNanos;
     private long askAgainNanos;
@@ -62,6 +64,16 @@ public class Proposer {
     /** The newest value that is known to be chosen. */
     public Accepted known() {
         return known;
+    }
+
+    /** How many ballots it has begun. */
+    public long rounds() {
+        return rounds;
+    }
+
+    /** How many of them were outbid or timed out. */
+    public long failedRounds() {
+        return failedRounds;
     }
 
     /** What the present ballot proposes was made from this value. */
@@ -135,6 +147,7 @@ public class Proposer {
         }
         waiting.values().forEach(change -> change.isFromBefore = true);
         highestRound = Math.max(highestRound, known.ballot().round()) + 1;
+        rounds++;
         attempt = new ProposalRound(new Ballot(highestRound, life));
         giveUpNanos = nowNanos + settings.ballotNanos();
         askAgainNanos = nowNanos + settings.askAgainNanos();
@@ -186,6 +199,7 @@ public class Proposer {
         attempt = null;
         long average = Math.min(settings.mostPauseNanos(), settings.pauseNanos() << Math.min(failures, 20));
         failures++;
+        failedRounds++;
         nextBallotNanos = nowNanos + average / 2 + Long.remainderUnsigned(random.nextLong(), average + 1);
     }
 

@@ -1,7 +1,5 @@
-package io.dotkv.storage.simulated;
+package io.dotkv.storage.engine;
 
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.Engine;
 import org.jspecify.annotations.Nullable;
 
 /** An engine that passes everything on to another one. For engines that differ from another in a few methods. */

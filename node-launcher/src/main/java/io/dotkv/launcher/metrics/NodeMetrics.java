@@ -1,0 +1,129 @@
+package io.dotkv.launcher.metrics;
+
+import io.dotkv.cluster.Agreement;
+import io.dotkv.cluster.ClusterTransport;
+import io.dotkv.cluster.local.LocalCluster;
+import io.dotkv.cluster.register.state.RegisteredMember;
+import io.dotkv.gossip.LocalGossip;
+import io.dotkv.replication.Replication;
+import io.dotkv.replication.local.LocalReplication;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.local.LocalStorage;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerStreamTracer;
+import io.opentelemetry.api.metrics.MeterProvider;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
+public final class NodeMetrics implements AutoCloseable {
+    private final @Nullable MetricsExporters exporters;
+    private final Metrics metrics;
+
+    private volatile Map<Integer, String> names = Map.of();
+
+    /**
+     * Starts the exporters.
+     *
+     * @param tls with it, the port for Prometheus serves HTTPS
+     * @throws IOException when that port cannot be opened
+     */
+    public NodeMetrics(MetricsSettings settings, String node, Optional<SSLContext> tls) throws IOException {
+        exporters = settings.listen().isPresent() || settings.otlp().isPresent()
+                ? new MetricsExporters(settings, node, tls)
+                : null;
+        metrics = new Metrics((exporters == null ? MeterProvider.noop() : exporters.provider()).get("io.dotkv"));
+        if (exporters != null) {
+            ProcessMetrics.define(metrics);
+        }
+    }
+
+    /** Where further metrics are defined. They do nothing when there is no exporter. */
+    public Metrics define() {
+        return metrics;
+    }
+
+    /** What the gRPC server needs to measure its calls. Call it once. */
+    public List<ServerStreamTracer.Factory> tracers() {
+        return exporters == null ? List.of() : List.of(new CallMetrics(metrics));
+    }
+
+    /** The same service, whose failures are counted if it is one for clients. */
+    public BindableService metered(BindableService service) {
+        return exporters == null
+                        || !service.bindService()
+                                .getServiceDescriptor()
+                                .getName()
+                                .startsWith("dotkv.replication.")
+                ? service
+                : () -> ServerInterceptors.intercept(service, new FailureMetrics(metrics));
+    }
+
+    public Engine metered(Engine engine) {
+        return exporters == null ? engine : new MeteredEngine(engine, metrics);
+    }
+
+    public ClusterTransport metered(ClusterTransport transport) {
+        return exporters == null ? transport : new MeteredTransport(transport, metrics);
+    }
+
+    public Replication metered(Replication replication) {
+        return exporters == null ? replication : new MeteredReplication(replication, metrics);
+    }
+
+    /** Observes the layers that run in this process. */
+    public void observe(
+            @Nullable LocalStorage storage,
+            @Nullable LocalGossip gossip,
+            @Nullable LocalCluster cluster,
+            @Nullable LocalReplication replication) {
+        if (exporters == null) {
+            return;
+        }
+        if (storage != null) {
+            StorageMetrics.define(metrics, storage, number -> names.getOrDefault(number, "#" + number));
+        }
+        if (gossip != null) {
+            ClusterMetrics.define(metrics, gossip);
+        }
+        if (cluster != null) {
+            ClusterMetrics.define(metrics, cluster);
+            var _ = cluster.watch(view -> view.agreement().ifPresent(this::learnNames));
+        }
+        if (replication != null) {
+            ReplicationMetrics.define(metrics, replication);
+        }
+    }
+
+    /** A storage knows its peers by number only. */
+    private void learnNames(Agreement agreement) {
+        names = agreement.state().members().stream()
+                .collect(Collectors.toMap(
+                        RegisteredMember::number, member -> member.node().name()));
+    }
+
+    /** Counts what a canary finds. */
+    public Canary.Listener canary() {
+        return new Canary.Listener(
+                metrics.counter("dotkv.canary.checks", "", "Checks of the canary.", "outcome", Canary.Verdict.values()),
+                metrics.counter(
+                        "dotkv.canary.violations",
+                        "",
+                        "Reads of the canary that broke a guarantee.",
+                        "kind",
+                        Canary.Violation.values()));
+    }
+
+    @Override
+    public void close() {
+        if (exporters != null) {
+            exporters.close();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.dotkv.launcher.metrics;
+
+import io.opentelemetry.exporter.otlp.http.metrics.OtlpHttpMetricExporter;
+import io.opentelemetry.sdk.common.CompletableResultCode;
+import io.opentelemetry.sdk.metrics.InstrumentType;
+import io.opentelemetry.sdk.metrics.data.AggregationTemporality;
+import io.opentelemetry.sdk.metrics.data.MetricData;
+import io.opentelemetry.sdk.metrics.export.MetricExporter;
+import io.opentelemetry.sdk.metrics.export.PeriodicMetricReader;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends metrics over OTLP/HTTP. It logs one line when that begins to fail, and one when it works again. */
+final class OtlpMetricsExporter implements MetricExporter {
+    private static final Logger LOG = LoggerFactory.getLogger(OtlpMetricsExporter.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * These would log each failed export, with a stack trace. A logger keeps its filter only while it is referenced.
+     */
+    private static final List<java.util.logging.Logger> LIBRARY_LOGS = Stream.of(
+                    "io.opentelemetry.exporter.otlp.internal.HttpExporter", PeriodicMetricReader.class.getName())
+            .map(java.util.logging.Logger::getLogger)
+            .toList();
+
+    private static final Pattern FAILED = Pattern.compile("Failed to export \\d* ?metric|Exporter failed");
+
+    private final String receiver;
+    private final MetricExporter exporter;
+    private final AtomicBoolean works = new AtomicBoolean(true);
+
+    OtlpMetricsExporter(URI url) {
+        LIBRARY_LOGS.forEach(
+                log -> log.setFilter(line -> !FAILED.matcher(line.getMessage()).lookingAt()));
+        receiver = url.getAuthority();
+        // Totals are cumulative, so the next export replaces a retry.
+        exporter = OtlpHttpMetricExporter.builder()
+                .setEndpoint(url.toString())
+                .setTimeout(TIMEOUT)
+                .setRetryPolicy(null)
+                .build();
+    }
+
+    @Override
+    public CompletableResultCode export(Collection<MetricData> metrics) {
+        CompletableResultCode result = exporter.export(metrics);
+        return result.whenComplete(() -> {
+            boolean worked = works.getAndSet(result.isSuccess());
+            if (worked && !result.isSuccess()) {
+                Throwable cause = Optional.ofNullable(result.getFailureThrowable())
+                        .map(Throwable::getCause)
+                        .orElse(null);
+                LOG.warn(
+                        "Metrics cannot be sent to {}: {}. Check the receiver and --otlp-metrics.",
+                        receiver,
+                        cause == null ? "it refused them" : cause.toString());
+            } else if (!worked && result.isSuccess()) {
+                LOG.info("Metrics are sent to {} again.", receiver);
+            }
+        });
+    }
+
+    @Override
+    public AggregationTemporality getAggregationTemporality(InstrumentType type) {
+        return AggregationTemporality.CUMULATIVE;
+    }
+
+    @Override
+    public CompletableResultCode flush() {
+        return exporter.flush();
+    }
+
+    @Override
+    public CompletableResultCode shutdown() {
+        return exporter.shutdown();
+    }
+}
