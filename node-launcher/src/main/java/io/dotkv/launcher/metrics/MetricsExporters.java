@@ -2,6 +2,7 @@ package io.dotkv.launcher.metrics;
 
 import com.google.common.base.Suppliers;
 import io.dotkv.launcher.client.HostPort;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.prometheus.PrometheusMetricReader;
 import io.opentelemetry.sdk.metrics.Aggregation;
@@ -19,7 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class MetricsExporters {
     private final SdkMeterProvider provider;
     private @Nullable MetricsServer server;
 
-    MetricsExporters(MetricsSettings settings, String node, Optional<SSLContext> tls) throws IOException {
+    MetricsExporters(MetricsSettings settings, String node, Optional<Supplier<SslContext>> tls) throws IOException {
         SdkMeterProviderBuilder builder = SdkMeterProvider.builder()
                 .setExemplarFilter(ExemplarFilter.alwaysOff())
                 .setResource(Resource.builder()

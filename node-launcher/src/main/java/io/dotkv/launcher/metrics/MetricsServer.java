@@ -22,7 +22,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,9 +34,6 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +53,7 @@ final class MetricsServer implements AutoCloseable {
     private final Supplier<byte[]> text;
     private final int port;
 
-    MetricsServer(HostPort address, Optional<SSLContext> tls, Duration lifetime, Supplier<byte[]> text)
+    MetricsServer(HostPort address, Optional<Supplier<SslContext>> tls, Duration lifetime, Supplier<byte[]> text)
             throws IOException {
         this.text = text;
         ChannelFuture bound = new ServerBootstrap()
@@ -66,7 +63,8 @@ final class MetricsServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         admit(connection, lifetime);
-                        tls.ifPresent(context -> connection.pipeline().addLast(new SslHandler(engine(context))));
+                        tls.ifPresent(context ->
+                                connection.pipeline().addLast(context.get().newHandler(connection.alloc())));
                         connection.pipeline().addLast(new HttpServerCodec(), new Scrape());
                     }
                 })
@@ -96,17 +94,6 @@ final class MetricsServer implements AutoCloseable {
     /** Closes below the TLS handler, which would wait for the client to read. */
     private static void abort(Channel connection) {
         var _ = connection.pipeline().firstContext().close();
-    }
-
-    /** Only suites with forward secrecy and authenticated encryption. */
-    private static SSLEngine engine(SSLContext context) {
-        SSLEngine engine = context.createSSLEngine();
-        engine.setUseClientMode(false);
-        engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-        engine.setEnabledCipherSuites(Stream.of(engine.getEnabledCipherSuites())
-                .filter(suite -> suite.matches("TLS_(ECDHE_\\w+_WITH_)?(AES_\\d+_GCM|CHACHA20)_\\w+"))
-                .toArray(String[]::new));
-        return engine;
     }
 
     int port() {

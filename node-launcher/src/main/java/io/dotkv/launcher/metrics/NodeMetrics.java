@@ -12,13 +12,14 @@ import io.dotkv.storage.local.LocalStorage;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerStreamTracer;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
@@ -31,10 +32,10 @@ public final class NodeMetrics implements AutoCloseable {
     /**
      * Starts the exporters.
      *
-     * @param tls with it, the port for Prometheus serves HTTPS
+     * @param tls with it, the port for Prometheus serves HTTPS; it is asked for each connection
      * @throws IOException when that port cannot be opened
      */
-    public NodeMetrics(MetricsSettings settings, String node, Optional<SSLContext> tls) throws IOException {
+    public NodeMetrics(MetricsSettings settings, String node, Optional<Supplier<SslContext>> tls) throws IOException {
         exporters = settings.listen().isPresent() || settings.otlp().isPresent()
                 ? new MetricsExporters(settings, node, tls)
                 : null;

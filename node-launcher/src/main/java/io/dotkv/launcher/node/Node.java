@@ -13,7 +13,6 @@ import io.dotkv.storage.engine.EngineException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -50,11 +49,14 @@ final class Node {
     private volatile boolean failed;
     private boolean serving;
 
-    private Node(NodeSettings settings, NodeMetrics metrics) throws IOException {
-        this.metrics = metrics;
+    private Node(NodeSettings settings) throws IOException {
         this.settings = settings;
         NodeSecurity security = NodeSecurity.open(
                 settings.security(), settings.data(), settings.memory().network() / 8);
+        this.metrics = new NodeMetrics(
+                settings.metrics(),
+                settings.name().name(),
+                security.certificates().map(own -> own::http));
         this.ports = new Ports(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
         this.layers = new Layers(settings, ports, metrics, this::fail);
@@ -77,10 +79,8 @@ final class Node {
         }
         Node node;
         try {
-            NodeMetrics metrics =
-                    new NodeMetrics(settings.metrics(), settings.name().name(), Optional.empty());
             DataFolder.prepare(settings);
-            node = new Node(settings, metrics);
+            node = new Node(settings);
         } catch (IOException | EngineException e) {
             LOG.error("node {} cannot start: {}{}", settings.name(), e.getMessage(), FileErrors.behind(e));
             return FAILED;

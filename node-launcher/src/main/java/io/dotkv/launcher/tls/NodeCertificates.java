@@ -29,7 +29,7 @@ public final class NodeCertificates {
     private int failures;
     private Instant warned = Instant.EPOCH;
 
-    private record Contexts(TlsFiles files, SslContext server, SslContext client) {}
+    private record Contexts(TlsFiles files, SslContext server, SslContext client, SslContext http) {}
 
     /** Refuses files that other nodes would refuse. */
     public NodeCertificates(Path folder, Predicate<X509Certificate> isRevoked) throws IOException {
@@ -70,7 +70,7 @@ public final class NodeCertificates {
                             + Throwables.getRootCause(e).getMessage(),
                     e);
         }
-        return new Contexts(files, files.serverContext(), files.peerContext());
+        return new Contexts(files, files.serverContext(), files.peerContext(), files.httpContext());
     }
 
     /** Takes the files if they have changed and are valid, and warns of the expiry once a day. */
@@ -118,6 +118,11 @@ public final class NodeCertificates {
 
     public SslContext server() {
         return current.server;
+    }
+
+    /** For the port of the metrics. */
+    public SslContext http() {
+        return current.http;
     }
 
     SslContext client() {

@@ -90,6 +90,14 @@ private SslContext connecting(ServerCheck check) throws IOException { SslContext
                 .clientAuth(ClientAuth.OPTIONAL));
     }
 
+    /** For a port that speaks HTTP/1.1. */
+    SslContext httpContext() throws IOException {
+        return SslContextBuilder.forServer(key.orElseThrow(), chain)
+                .protocols(PROTOCOLS)
+                .ciphers(SUITES, SupportedCipherSuiteFilter.INSTANCE)
+                .build();
+    }
+
     private static SslContext build(SslContextBuilder builder) throws IOException {
         return GrpcSslContexts.configure(builder)
                 .protocols(PROTOCOLS)

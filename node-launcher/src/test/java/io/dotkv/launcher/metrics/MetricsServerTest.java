@@ -3,7 +3,11 @@ package io.dotkv.launcher.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.launcher.Run;
 import io.dotkv.launcher.client.HostPort;
+import io.dotkv.launcher.tls.NodeCertificates;
+import io.dotkv.launcher.tls.TlsFiles;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.KeyManagerFactory;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
@@ -27,7 +31,8 @@ class MetricsServerTest {
     private static final String SCRAPE = "GET /metrics HTTP/1.1\r\n\r\n";
     private static final Duration LONG = Duration.ofHours(1);
 
-    private static MetricsServer server(int port, Optional<SSLContext> tls, Duration lifetime) throws IOException {
+    private static MetricsServer server(int port, Optional<Supplier<SslContext>> tls, Duration lifetime)
+            throws IOException {
         return new MetricsServer(
                 new HostPort("127.0.0.1", port), tls, lifetime, () -> "a 1\n".getBytes(StandardCharsets.UTF_8));
     }
@@ -92,8 +97,11 @@ class MetricsServerTest {
 
     @Test
     void withTlsPlainTextAndWeakSuitesAreRefused(@TempDir Path folder) throws Exception {
-        SSLContext tls = selfSigned(folder);
-        try (MetricsServer server = server(0, Optional.of(tls), LONG)) {
+        run("cert", "create-ca", folder + "/ca", "--cluster=test");
+        run("cert", "create-node", "n1", "--ca=" + folder + "/ca", "--host=localhost", "--out=" + folder + "/n1");
+        NodeCertificates own = new NodeCertificates(folder.resolve("n1"), _ -> false);
+        SSLContext tls = trusting(TlsFiles.read(folder.resolve("n1")));
+        try (MetricsServer server = server(0, Optional.of(own::http), LONG)) {
             assertThat(answer(tls.getSocketFactory().createSocket("127.0.0.1", server.port()), SCRAPE))
                     .endsWith("a 1\n");
             assertThat(answer(connect(server), SCRAPE)).doesNotContain("HTTP");
@@ -103,21 +111,18 @@ class MetricsServerTest {
         }
     }
 
-    private static SSLContext selfSigned(Path folder) throws Exception {
-        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
-        command.addAll(List.of("-genkeypair -keyalg EC -dname CN=node -keystore keys -storepass secret".split(" ")));
-        assertThat(new ProcessBuilder(command)
-                        .directory(folder.toFile())
-                        .start()
-                        .waitFor())
-                .isZero();
-        KeyStore store = KeyStore.getInstance(folder.resolve("keys").toFile(), "secret".toCharArray());
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, "secret".toCharArray());
+    private static void run(String... words) {
+        assertThat(Run.of(words).exitCode()).isZero();
+    }
+
+    private static SSLContext trusting(TlsFiles files) throws Exception {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        store.setCertificateEntry("root", files.roots().getFirst());
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        context.init(null, trust.getTrustManagers(), null);
         return context;
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.testkit.Until;
-import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.launcher.metrics.NodeMetrics;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.replication.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.engine.EngineException;

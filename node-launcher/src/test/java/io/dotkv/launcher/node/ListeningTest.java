@@ -49,7 +49,7 @@ class ListeningTest {
                 NodeSecurity.none(),
                 WireCompression.NONE,
                 64L << 20,
-List.of(),
+                List.of(),
                 List.of());
         server.start();
         server.setServing(true);
