@@ -34,6 +34,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <test.heap>1g</test.heap>
+    <!-- Most tests use one thread. -->
+    <forkCount>2</forkCount>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
     <grpc.version>1.83.0</grpc.version>

@@ -208,3 +208,30 @@ tests:
       - expr: count by (job) (ALERTS{alertname="DotkvCanaryFailing",alertstate="firing"})
         eval_time: 1h
         exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]
+  - name: DotkvInsecure
+    interval: 1m
+    input_series:
+      - {series: 'dotkv_security_insecure{job="dotkv-good"}', values: 0x90}
+      - {series: 'dotkv_security_insecure{job="dotkv-bad"}', values: 1x90}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="DotkvInsecure",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]
+  - name: DotkvCertificateExpiring
+    interval: 1m
+    input_series:
+      - {series: 'dotkv_security_certificate_remaining_seconds{job="dotkv-good"}', values: 9000000x90}
+      - {series: 'dotkv_security_certificate_remaining_seconds{job="dotkv-bad"}', values: 900000x90}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="DotkvCertificateExpiring",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]
+  - name: DotkvAuditLinesDropped
+    interval: 1m
+    input_series:
+      - {series: 'dotkv_security_audit_dropped_total{job="dotkv-good"}', values: 0x90}
+      - {series: 'dotkv_security_audit_dropped_total{job="dotkv-bad"}', values: 0+1x90}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="DotkvAuditLinesDropped",alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{job="dotkv-bad"}', value: 1}]

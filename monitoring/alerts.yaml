@@ -156,3 +156,21 @@ groups:
         annotations:
           summary: "The canary of {{ $labels.instance }} cannot read or write."
           runbook: docs/runbook.md#dotkvcanaryfailing
+      - alert: DotkvInsecure
+        expr: dotkv_security_insecure == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs without TLS and credentials."
+          runbook: docs/runbook.md#dotkvinsecure
+      - alert: DotkvCertificateExpiring
+        expr: dotkv_security_certificate_remaining_seconds < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a certificate that expires within 30 days."
+          runbook: docs/runbook.md#dotkvcertificateexpiring
+      - alert: DotkvAuditLinesDropped
+        expr: increase(dotkv_security_audit_dropped_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops lines of its audit log."
+          runbook: docs/runbook.md#dotkvauditlinesdropped

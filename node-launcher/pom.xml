@@ -9,6 +9,11 @@
   <artifactId>node-launcher</artifactId>
   <description>The dotkv program: server, CLI, wiring</description>
 
+  <properties>
+    <!-- A cluster of real processes needs all cores. -->
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.dotkv</groupId>

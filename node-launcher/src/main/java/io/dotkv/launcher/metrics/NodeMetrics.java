@@ -1,5 +1,9 @@
 package io.dotkv.launcher.metrics;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.cluster.Agreement;
 import io.dotkv.cluster.ClusterTransport;
 import io.dotkv.cluster.local.LocalCluster;
@@ -102,7 +106,15 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    /** A storage knows its peers by number only. */
+    /** Observes how the process is protected. */
+public void observe(NodeSecurity security) {
+metrics.gauge("dotkv.security.insecure", "", "1 if the node needs no credentials because of --insecure, else 0.", () -> security.protection() == Protection.INSECURE ? 1 : 0);
+security.certificates().ifPresent(own -> metrics.gauge("dotkv.security.certificate_remaining", "s", "Time until the certificate or one of its issuers expires.", () -> (double) Instant.now().until(own.expiresAt(), ChronoUnit.SECONDS)));
+metrics.observe("security", security::deniedByReason, of -> of.by("reason", denied -> denied).counter("dotkv.security.denied", "", "Calls and operations that were denied.", Long::doubleValue));
+metrics.counter("dotkv.security.audit_dropped", "", "Lines that the audit log has dropped.", () -> (double) security.droppedAuditLines());
+}
+
+/** A storage knows its peers by number only. */
     private void learnNames(Agreement agreement) {
         names = agreement.state().members().stream()
                 .collect(Collectors.toMap(
