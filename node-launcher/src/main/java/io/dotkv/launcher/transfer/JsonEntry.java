@@ -20,6 +20,8 @@ import java.io.StringReader;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -115,7 +117,9 @@ final class JsonEntry {
     private static Content content(JsonReader reader) throws IOException, BadLine {
         Content.Builder content = Content.newBuilder();
         try {
-            JsonFormat.parser().merge(JsonParser.parseReader(reader).toString(), content);
+            JsonElement json = JsonParser.parseReader(reader);
+            checkTimes("", json);
+            JsonFormat.parser().merge(json.toString(), content);
         } catch (InvalidProtocolBufferException malformed) {
             throw new BadLine("its content is none that a dump writes: "
                     + String.valueOf(malformed.getMessage()).replaceAll(" in message dotkv[.\\w]+", ""));
@@ -124,6 +128,25 @@ final class JsonEntry {
             throw new BadLine("its content is empty");
         }
         return content.build();
+    }
+
+    /** The parser of protobuf takes February 30 for a day in March. */
+    private static void checkTimes(String name, JsonElement json) throws BadLine {
+        if (json.isJsonObject()) {
+            for (var field : json.getAsJsonObject().entrySet()) {
+                checkTimes(field.getKey(), field.getValue());
+            }
+        } else if (json.isJsonArray()) {
+            for (JsonElement element : json.getAsJsonArray()) {
+                checkTimes(name, element);
+            }
+        } else if (json.isJsonPrimitive() && (name.equals("expiresAt") || name.equals("expires_at"))) {
+            try {
+                var _ = Instant.parse(json.getAsString());
+            } catch (DateTimeException e) {
+                throw new BadLine("its " + name + " is not a time such as 2030-01-31T12:00:00Z");
+            }
+        }
     }
 
     private static <T> T once(String what, @Nullable T before, T now) throws BadLine {

@@ -22,6 +22,8 @@ public final class TextInput {
     /** In a mark: whatever the byte is. */
     private static final int ANY = -1;
 
+    private static final int MAX_LAYERS = 8;
+
     private TextInput() {}
 
     /** What the first bytes of an input tell. */
@@ -85,6 +87,14 @@ public final class TextInput {
      * @throws BadLine when it holds no lines
      */
     public static BufferedInputStream of(InputStream raw) throws IOException, BadLine {
+        return of(raw, 0);
+    }
+
+    private static BufferedInputStream of(InputStream raw, int layers) throws IOException, BadLine {
+        if (layers > MAX_LAYERS) {
+            throw new BadLine(
+                    "the input has more than " + MAX_LAYERS + " layers of gzip and byte order marks. Unpack it");
+        }
         BufferedInputStream in = new BufferedInputStream(raw, BUFFER_BYTES);
         in.mark(LONGEST_MARK);
         byte[] head = in.readNBytes(LONGEST_MARK);
@@ -93,9 +103,9 @@ public final class TextInput {
             case TEXT -> in;
             case UTF_8_MARK -> {
                 in.skipNBytes(3);
-                yield of(in);
+                yield of(in, layers + 1);
             }
-            case GZIP -> of(new GZIPInputStream(new AnyMembers(in), BUFFER_BYTES));
+            case GZIP -> of(new GZIPInputStream(new AnyMembers(in), BUFFER_BYTES), layers + 1);
             case UTF_16_LITTLE, UTF_16_BIG ->
                 throw new BadLine("the input is UTF-16, not UTF-8. Convert it: iconv -f UTF-16 -t UTF-8 FILE");
             case BZIP2 -> throw packed("bzip2", "bzip2 -dc");

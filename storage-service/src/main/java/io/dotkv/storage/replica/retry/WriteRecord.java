@@ -150,9 +150,9 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
         Bytes key = reader.readBytes();
         List<Try> tries = new ArrayList<>();
         for (long left = reader.readVarint(); left > 0; left--) {
-            Actor actor = new Actor((int) reader.readVarint(), (int) reader.readVarint());
-            long first = reader.readVarint();
-            tries.add(new Try(actor, first, first + reader.readVarint(), Encoding.readDotSet(reader)));
+            Dot first = Encoding.readDot(reader);
+            int further = reader.readSize((int) Math.min(Integer.MAX_VALUE - 1, Long.MAX_VALUE - 1 - first.counter()));
+            tries.add(new Try(first.actor(), first.counter(), first.counter() + further, Encoding.readDotSet(reader)));
         }
         int epoch = reader.remaining() == 0 ? 0 : (int) reader.readVarint();
         List<Addition> additions = new ArrayList<>();
