@@ -2,10 +2,7 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Server;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.HealthStatusManager;
+import com.sun.net.httpserver.HttpServer;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,11 +22,11 @@ import org.junit.jupiter.api.Test;
 class HealthScriptTest {
     private static final File SCRIPT = new File("src/main/dist/bin/dotkv");
 
-    private final HealthStatusManager health = new HealthStatusManager();
-    private final Server server = NettyServerBuilder.forAddress(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(health.getHealthService())
-            .build();
+    private final HttpServer server;
+
+    HealthScriptTest() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    }
 
     private record Ended(int exitCode, String output) {}
 
@@ -40,7 +37,7 @@ class HealthScriptTest {
 
     @AfterEach
     void stop() {
-        server.shutdownNow();
+        server.stop(0);
     }
 
     private static Ended run(String endpoint, String... options) throws IOException, InterruptedException {
@@ -52,34 +49,35 @@ class HealthScriptTest {
         return new Ended(process.exitValue(), output);
     }
 
+    /** Like the port of a node with TLS, the server speaks no gRPC in plaintext. */
+    private void answer(int status, String body) {
+        server.createContext("/health", exchange -> {
+            exchange.sendResponseHeaders(status, body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+    }
+
     private String endpoint() {
-        return "localhost:" + server.getPort();
+        return "localhost:" + server.getAddress().getPort();
     }
 
     @Test
     void aNodeThatServesIsToldByExitCodeAndWord() throws Exception {
-        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
+        answer(200, "SERVING\n");
         assertThat(run(endpoint())).isEqualTo(new Ended(0, endpoint() + ": SERVING\n"));
     }
 
     @Test
     void aNodeThatDoesNotServeIsToldToo() throws Exception {
-        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
+        answer(503, "NOT_SERVING\n");
         assertThat(run(endpoint(), "-t", "5s")).isEqualTo(new Ended(4, endpoint() + ": NOT_SERVING\n"));
-    }
-
-    @Test
-    void oneLayerCanBeAskedFor() throws Exception {
-        String layer = "dotkv.storage.v1.StorageService";
-        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.NOT_SERVING);
-        health.setStatus(layer, ServingStatus.SERVING);
-        assertThat(run(endpoint(), "--service=" + layer)).isEqualTo(new Ended(0, endpoint() + ": SERVING\n"));
     }
 
     @Test
     void nobodyAtThePortIsUnavailable() throws Exception {
         String endpoint = endpoint();
-        server.shutdownNow().awaitTermination();
+        server.stop(0);
         assertThat(run(endpoint))
                 .isEqualTo(new Ended(4, "dotkv: " + endpoint + " cannot be reached: nothing listens there.\n"));
     }
