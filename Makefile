@@ -76,9 +76,10 @@ test: jdk ## run all tests; TAG=acceptance runs only those with a tag (integrati
 soak: jdk ## run all tests with their long figures, and simulations for an hour; this takes hours
 	@touch .test-started
 	$(MVN) verify -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.membership.seconds=120 \
-	  -Ddotkv.retries=10000 -Ddotkv.kills=60 -Ddotkv.memory.seconds=600
+	  -Ddotkv.retries=10000 -Ddotkv.kills=60 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
 	$(MAKE) model RUNS=20000
+	.ci/reproducible-check
 
 .PHONY: verify
 verify: proto-lint test ## run everything that a change must pass: format, proto lint, compatibility, architecture, tests; changes no file
@@ -117,6 +118,18 @@ sim: jdk $(DISTRIBUTION) ## simulate whole clusters with faults: fresh seeds for
 model: jdk ## run the random model of the replica: RUNS=100000 runs of 200 steps with fresh seeds, or from FROM=… on
 	$(MVN) $(QUIET) verify -pl storage-service -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='ReplicaModelTest#goesOn*' \
 	  -Dspotless.check.skip -Ddotkv.model.runs=$(or $(RUNS),100000) $(if $(FROM),-Ddotkv.model.from=$(FROM))
+
+.PHONY: fuzz
+fuzz: jdk ## fuzz each decoder for SECONDS=60 of CPU time (TARGETS=row,tokens selects some, SAVE=true updates their corpora)
+	$(MVN) $(QUIET) test -pl node-launcher -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='FuzzTest#aLongRun*' \
+	  -Dspotless.check.skip -Ddotkv.fuzz.seconds=$(or $(SECONDS),60) -Ddotkv.fuzz.save=$(or $(SAVE),false) \
+	  $(if $(TARGETS),-Ddotkv.fuzz.targets=$(TARGETS))
+
+.PHONY: checksums
+checksums: jdk ## pin the checksums of new libraries in .mvn/dependencies.sha256, and drop those of unused ones
+	@rm -f .mvn/dependencies.new
+	$(MVN) $(QUIET) test-compile -Dchecksums.action=collect -Dmaven.main.skip -Dmaven.test.skip -Dprotobuf.skip -Dspotless.check.skip
+	@LC_ALL=C sort -u -k2 -o .mvn/dependencies.sha256 .mvn/dependencies.new && rm .mvn/dependencies.new
 
 .PHONY: image
 image: jdk $(DISTRIBUTION) ## build the container image dotkv:latest

@@ -33,6 +33,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <checksums.action>verify</checksums.action>
     <test.heap>1g</test.heap>
     <!-- Most tests use one thread. -->
     <forkCount>2</forkCount>
@@ -55,6 +56,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -205,6 +207,11 @@
         <version>${assertj.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
@@ -277,6 +284,11 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -370,6 +382,29 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+      </plugin>
+      <!-- Every library has its pinned checksum before a test runs it or the distribution gets it. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>checksums</id>
+            <phase>generate-test-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/.mvn/checksums</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>${checksums.action}</argument>
+                <argument>${settings.localRepository}</argument>
+                <classpath />
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
