@@ -1,0 +1,65 @@
+package io.dotkv.launcher.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.launcher.cli.option.InstantConverter;
+import io.dotkv.launcher.transfer.BadLine;
+import io.dotkv.launcher.transfer.Format;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Defects that the fuzzer found, or that showed while its targets were written. */
+class FuzzFindingsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"00010100", "01000100", "01010000", "010101ffffffffff01"})
+    void aWriteRecordWithImpossibleDotsIsMalformed(String nodeBootFirstLength) {
+        byte[] input = HexFormat.of().parseHex("0164016b01" + nodeBootFirstLength + "00");
+
+        assertThatThrownBy(() -> StoredInputs.storageRecord(input)).isInstanceOf(MalformedException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2030-31-01T12:00:00Z", "2030-02-30T12:00:00Z", "30-0-32T12:0:0.--"})
+    void anImpossibleDateIsNotTakenForAnother(String time) {
+        assertThatThrownBy(() -> new InstantConverter().convert(time)).hasMessageContaining("is not a time");
+    }
+
+    @Test
+    void anImpossibleExpiryInALoadedLineIsRefused() throws BadLine {
+        String line = """
+        {"key":"k","content":{"map":{"fields":{"expiresAt":{"flag":{},\
+        "expiries":[{"type":"FLAG","expiresAt":"2030-02-28T12:00:00+01:00"}]}}}}}""";
+
+        assertThat(Format.JSONL.read(ByteString.copyFromUtf8(line)).hasTypes()).isTrue();
+        assertThatThrownBy(() -> Format.JSONL.read(ByteString.copyFromUtf8(line.replace("28", "30"))))
+                .hasMessageContaining("is not a time");
+    }
+
+    @Test
+    void repeatedByteOrderMarksDoNotExhaustTheMemory() throws Exception {
+        assertThat(FuzzTarget.LOAD_FILE.accepts(("\ufeff".repeat(1000) + "k\tv").getBytes(StandardCharsets.UTF_8)))
+                .isFalse();
+    }
+
+    @Test
+    void nestedCompressionDoesNotExhaustTheMemory() throws Exception {
+        byte[] input = {'k', '\t', 'v'};
+        for (int layer = 0; layer < 300; layer++) {
+            ByteArrayOutputStream packed = new ByteArrayOutputStream();
+            try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+                out.write(input);
+            }
+            input = packed.toByteArray();
+        }
+
+        assertThat(FuzzTarget.LOAD_FILE.accepts(input)).isFalse();
+    }
+}
