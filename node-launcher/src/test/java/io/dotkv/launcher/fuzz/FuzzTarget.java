@@ -1,5 +1,6 @@
 package io.dotkv.launcher.fuzz;
 
+import io.dotkv.launcher.policy.DeniedException;
 import com.sun.management.ThreadMXBean;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.launcher.cli.format.UsageException;
@@ -29,7 +30,8 @@ enum FuzzTarget {
     CLIENT_ANSWERS(new MessageDecoders(".*(?<!Request)", "replication"), IllegalArgumentException.class),
     STORAGE_MESSAGES(new MessageDecoders(".*", "storage"), MalformedException.class),
     CLUSTER_MESSAGES(new MessageDecoders(".*", "cluster", "gossip"), IllegalArgumentException.class),
-    LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
+    CREDENTIALS(CredentialInputs::decode, DeniedException.class, IOException.class),
+LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
     ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class);
 
     static final int MAX_INPUT_BYTES = 4096;

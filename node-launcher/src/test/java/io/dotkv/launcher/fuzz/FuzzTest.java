@@ -102,12 +102,13 @@ class FuzzTest {
                     target.toString(),
                     folder,
                     MINUTE,
-                    "-set_cover_merge=1",
+                    "-merge=1",
                     "-use_counters=0",
                     reduced.toString(),
                     corpus.toString());
             assertThat(merge.isClean()).as(merge.output()).isTrue();
-            Corpus.save(target, reduced);
+            assertThat(reduced).as(merge.output()).isNotEmptyDirectory();
+Corpus.save(target, reduced);
         }
     }
 }
