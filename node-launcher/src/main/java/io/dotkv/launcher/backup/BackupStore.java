@@ -135,7 +135,9 @@ public final class BackupStore {
         while (!chain.getLast().manifest.getParentId().isEmpty()) {
             Backup child = chain.getLast();
             Backup parent = isComplete(child.number - 1) ? backup(child.number - 1) : child;
-            if (parent.number >= child.number || !parent.manifest.getId().equals(child.manifest.getParentId())) {
+            if (parent.number >= child.number
+                    || parent.manifest.getPartitionsCount() != child.manifest.getPartitionsCount()
+                    || !parent.manifest.getId().equals(child.manifest.getParentId())) {
                 throw new BackupException("backup " + child.number + " is incremental, and " + path
                         + " lacks the backup that it continues.");
             }

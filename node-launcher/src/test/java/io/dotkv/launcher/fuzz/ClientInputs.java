@@ -2,9 +2,9 @@ package io.dotkv.launcher.fuzz;
 
 import static io.dotkv.launcher.fuzz.FuzzSteps.call;
 import static io.dotkv.launcher.fuzz.FuzzSteps.checksummed;
-import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 import static io.dotkv.launcher.fuzz.FuzzSteps.kind;
 import static io.dotkv.launcher.fuzz.FuzzSteps.method;
+import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import static io.dotkv.launcher.fuzz.FuzzSteps.same;
 

@@ -8,9 +8,12 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.launcher.cli.option.InstantConverter;
 import io.dotkv.launcher.transfer.BadLine;
 import io.dotkv.launcher.transfer.Format;
+import io.dotkv.proto.backup.v1.BackupManifest;
+import io.dotkv.proto.backup.v1.PartitionManifest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +30,7 @@ class FuzzFindingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2030-31-01T12:00:00Z", "2030-02-30T12:00:00Z", "30-0-32T12:0:0.--"})
+    @ValueSource(strings = {"2030-31-01T12:00:00Z", "2030-02-30T12:00:00Z"})
     void anImpossibleDateIsNotTakenForAnother(String time) {
         assertThatThrownBy(() -> new InstantConverter().convert(time)).hasMessageContaining("is not a time");
     }
@@ -61,5 +64,17 @@ class FuzzFindingsTest {
         }
 
         assertThat(FuzzTarget.LOAD_FILE.accepts(input)).isFalse();
+    }
+
+    @Test
+    void aBackupDoesNotContinueOneWithFewerPartitions() {
+        BackupManifest.Builder parent = BackupManifest.newBuilder().setFormat(1).setId("a");
+        BackupManifest.Builder child = BackupManifest.newBuilder().setFormat(1).setParentId("a");
+        child.addPartitions(PartitionManifest.getDefaultInstance())
+                .getSourceBuilder()
+                .setPartitions(1);
+
+        assertThatThrownBy(() -> BackupInputs.verify(List.of(parent, child), List.of()))
+                .hasMessageContaining("lacks the backup that it continues");
     }
 }

@@ -43,10 +43,11 @@ final class FuzzSteps {
         }
     }
 
-    /** The only method with this name of a class below io.dotkv. It need not be public. */
-    static Method method(String type, String name) {
+    /** A method of a class below io.dotkv. Parameter types select among overloads. It need not be public. */
+    static Method method(String type, String name, Class<?>... parameters) {
         Method method = Stream.of(type(type).getDeclaredMethods())
                 .filter(each -> each.getName().equals(name))
+                .filter(each -> parameters.length == 0 || Arrays.equals(each.getParameterTypes(), parameters))
                 .collect(MoreCollectors.onlyElement());
         method.setAccessible(true);
         return method;

@@ -1,9 +1,9 @@
 package io.dotkv.launcher.fuzz;
 
-import io.dotkv.launcher.policy.DeniedException;
 import com.sun.management.ThreadMXBean;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.policy.DeniedException;
 import io.dotkv.launcher.transfer.BadLine;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.route.TokenCodec;
@@ -26,12 +26,13 @@ enum FuzzTarget {
     STORAGE_RECORDS(StoredInputs::storageRecord, MalformedException.class),
     REGISTER(StoredInputs::register, MalformedException.class),
     TOKENS(ClientInputs::token, TokenCodec.RefusedException.class, MalformedException.class),
-    CLIENT_REQUESTS(new MessageDecoders(".*Request", "replication"), FailureException.class),
-    CLIENT_ANSWERS(new MessageDecoders(".*(?<!Request)", "replication"), IllegalArgumentException.class),
+    CLIENT_REQUESTS(new MessageDecoders(".*(Request|Spec)", "replication"), FailureException.class),
+    CLIENT_ANSWERS(new MessageDecoders(".*(?<!Request|Spec)", "replication"), IllegalArgumentException.class),
     STORAGE_MESSAGES(new MessageDecoders(".*", "storage"), MalformedException.class),
     CLUSTER_MESSAGES(new MessageDecoders(".*", "cluster", "gossip"), IllegalArgumentException.class),
     CREDENTIALS(CredentialInputs::decode, DeniedException.class, IOException.class),
-LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
+    BACKUP(BackupInputs::decode, IOException.class, FailureException.class),
+    LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
     ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class);
 
     static final int MAX_INPUT_BYTES = 4096;

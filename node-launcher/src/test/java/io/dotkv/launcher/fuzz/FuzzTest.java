@@ -108,7 +108,7 @@ class FuzzTest {
                     corpus.toString());
             assertThat(merge.isClean()).as(merge.output()).isTrue();
             assertThat(reduced).as(merge.output()).isNotEmptyDirectory();
-Corpus.save(target, reduced);
+            Corpus.save(target, reduced);
         }
     }
 }

@@ -23,7 +23,8 @@ public final class Fuzzer {
     /** A defect that random input does not find without guidance. */
     static final String PLANTED = "planted";
 
-    private static final String INSTRUMENTED = "io.dotkv.**:com.google.gson.stream.**:com.google.protobuf.util.**:com.nimbusds.jwt.**";
+    private static final String INSTRUMENTED =
+            "io.dotkv.**:com.google.gson.stream.**:com.google.protobuf.util.**:com.nimbusds.jwt.**";
     private static final String EXCLUDED =
             "io.dotkv.proto.**:io.dotkv.launcher.fuzz.Message**:io.dotkv.launcher.fuzz.FuzzTarget**";
 

@@ -1,8 +1,8 @@
 package io.dotkv.launcher.fuzz;
 
 import static io.dotkv.launcher.fuzz.FuzzSteps.call;
-import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 import static io.dotkv.launcher.fuzz.FuzzSteps.method;
+import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 
 import com.google.common.base.Suppliers;
 import com.google.common.reflect.ClassPath;
