@@ -21,13 +21,14 @@ final class OneLog extends Handler {
     private static final String STREAM_ERROR = "Stream Error";
 
     /** Strangers can make the transport warn as often as they like. */
-private static final int PER_MINUTE = 30;
+    private static final int PER_MINUTE = 30;
 
-private final Formatter formatter = new SimpleFormatter();
+    private final Formatter formatter = new SimpleFormatter();
 
-    private long minute; private int records;
+    private long minute;
+    private int records;
 
-private OneLog() {}
+    private OneLog() {}
 
     /** Begins; in place of whatever took the records before. */
     static void install() {
@@ -41,7 +42,11 @@ private OneLog() {}
 
     @Override
     public void publish(LogRecord record) {
-        if (!STREAM_ERROR.equals(record.getMessage()) && !hasRoom(record.getInstant().getEpochSecond() / 60)) { return; } String name = record.getLoggerName();
+        if (!STREAM_ERROR.equals(record.getMessage())
+                && !hasRoom(record.getInstant().getEpochSecond() / 60)) {
+            return;
+        }
+        String name = record.getLoggerName();
         LoggerFactory.getLogger(name == null ? "java.util.logging" : name)
                 .atLevel(
                         STREAM_ERROR.equals(record.getMessage())
@@ -51,9 +56,13 @@ private OneLog() {}
                 .log("{}", formatter.formatMessage(record));
     }
 
-    private synchronized boolean hasRoom(long now) { records = now == minute ? records + 1 : 1; minute = now; return records <= PER_MINUTE; }
+    private synchronized boolean hasRoom(long now) {
+        records = now == minute ? records + 1 : 1;
+        minute = now;
+        return records <= PER_MINUTE;
+    }
 
-private static org.slf4j.event.Level levelOf(Level level) {
+    private static org.slf4j.event.Level levelOf(Level level) {
         if (level.intValue() >= Level.SEVERE.intValue()) {
             return org.slf4j.event.Level.ERROR;
         }

@@ -7,21 +7,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the time that the event loops spend on connections that have not authenticated yet: a twentieth for each address, and less while all together take more than a tenth. This gives nodes and users priority during a flood. Received bytes count as time,
- * which bounds the memory too.
+ * Limits the time that the event loops spend on connections that have not authenticated yet: a twentieth for each
+ * address, and less while all together take more than a tenth. This gives nodes and users priority during a flood.
+ * Received bytes count as time, which bounds the memory too.
  *
  * <p>Each address has a virtual clock, as in the generic cell rate algorithm. Threading: any thread.
  */
 final class AnonymousBudget {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long BURST_NANOS = 10 * SECOND;
-    private static final int SHARE = 20; private static final int MAX_BUSY = 64;
+    private static final int SHARE = 20;
+    private static final int MAX_BUSY = 64;
     private static final int MAX_ADDRESSES = 50_000;
 
     private final LongSupplier nanoTime;
     private final Map<InetAddress, Long> clocks = new HashMap<>();
     private long countedNanos;
-    private long recentNanos; private long busy = 1;
+    private long recentNanos;
+    private long busy = 1;
 
     AnonymousBudget(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -34,9 +37,11 @@ final class AnonymousBudget {
         if (now - countedNanos > SECOND) {
             countedNanos = now;
             clocks.values().removeIf(clock -> clock - now < 0);
-            busy = Math.clamp(recentNanos > SECOND / 10 ? busy * 4 : busy / 2, 1, MAX_BUSY); recentNanos = 0;
+            busy = Math.clamp(recentNanos > SECOND / 10 ? busy * 4 : busy / 2, 1, MAX_BUSY);
+            recentNanos = 0;
         }
-        recentNanos += workNanos; long ahead = Math.max(0, clocks.getOrDefault(address, now) - now) + workNanos * SHARE * busy;
+        recentNanos += workNanos;
+        long ahead = Math.max(0, clocks.getOrDefault(address, now) - now) + workNanos * SHARE * busy;
         if (clocks.size() < MAX_ADDRESSES || clocks.containsKey(address)) {
             clocks.put(address, now + ahead);
         }

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.connection;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
@@ -14,6 +13,7 @@ import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -28,13 +28,15 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     /** The attribute of a call that has its connection. */
     public static final Attributes.Key<OpenConnection> KEY = Attributes.Key.create("dotkv-connection");
 
-    private static final long GRACE_SECONDS = 5; private static final int MAX_ATTEMPTS = 5;
+    private static final long GRACE_SECONDS = 5;
+    private static final int MAX_ATTEMPTS = 5;
 
     private final Channel channel;
     private final SocketAddress from;
     private final LongSupplier nanoTime;
     private volatile long lastReadNanos;
-    private volatile boolean peer; private final AtomicInteger attempts = new AtomicInteger();
+    private volatile boolean peer;
+    private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean trusted;
     private volatile boolean encrypted;
     private volatile @Nullable X509Certificate certificate;
@@ -67,9 +69,15 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Counts an attempt to authenticate. A stranger has only a few, since checking a signature takes long. */
-public boolean mayTryToken() { if (trusted || attempts.incrementAndGet() <= MAX_ATTEMPTS) { return true; } leaveSoon(); return false; }
+    public boolean mayTryToken() {
+        if (trusted || attempts.incrementAndGet() <= MAX_ATTEMPTS) {
+            return true;
+        }
+        leaveSoon();
+        return false;
+    }
 
-/** Notes the result of the TLS handshake. */
+    /** Notes the result of the TLS handshake. */
     void encryptedBy(SSLSession session) {
         encrypted = true;
         try {

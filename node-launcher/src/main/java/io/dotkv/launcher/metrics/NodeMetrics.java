@@ -1,14 +1,12 @@
 package io.dotkv.launcher.metrics;
 
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import io.dotkv.proto.security.v1.Protection;
-import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.cluster.Agreement;
 import io.dotkv.cluster.ClusterTransport;
 import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.gossip.LocalGossip;
+import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.proto.security.v1.Protection;
 import io.dotkv.replication.Replication;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.engine.Engine;
@@ -19,6 +17,8 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,11 +47,6 @@ public final class NodeMetrics implements AutoCloseable {
         if (exporters != null) {
             ProcessMetrics.define(metrics);
         }
-    }
-
-    /** Where further metrics are defined. They do nothing when there is no exporter. */
-    public Metrics define() {
-        return metrics;
     }
 
     /** What the gRPC server needs to measure its calls. Call it once. */
@@ -107,14 +102,32 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Observes how the process is protected. */
-public void observe(NodeSecurity security) {
-metrics.gauge("dotkv.security.insecure", "", "1 if the node needs no credentials because of --insecure, else 0.", () -> security.protection() == Protection.INSECURE ? 1 : 0);
-security.certificates().ifPresent(own -> metrics.gauge("dotkv.security.certificate_remaining", "s", "Time until the certificate or one of its issuers expires.", () -> (double) Instant.now().until(own.expiresAt(), ChronoUnit.SECONDS)));
-metrics.observe("security", security::deniedByReason, of -> of.by("reason", denied -> denied).counter("dotkv.security.denied", "", "Calls and operations that were denied.", Long::doubleValue));
-metrics.counter("dotkv.security.audit_dropped", "", "Lines that the audit log has dropped.", () -> (double) security.droppedAuditLines());
-}
+    public void observe(NodeSecurity security) {
+        metrics.gauge(
+                "dotkv.security.insecure",
+                "",
+                "1 if the node needs no credentials because of --insecure, else 0.",
+                () -> security.protection() == Protection.INSECURE ? 1 : 0);
+        security.certificates()
+                .ifPresent(own -> metrics.gauge(
+                        "dotkv.security.certificate_remaining",
+                        "s",
+                        "Time until the certificate or one of its issuers expires.",
+                        () -> (double) Instant.now().until(own.expiresAt(), ChronoUnit.SECONDS)));
+        metrics.observe(
+                "security",
+                security::deniedByReason,
+                of -> of.by("reason", denied -> denied)
+                        .counter(
+                                "dotkv.security.denied",
+                                "",
+                                "Calls and operations that were denied.",
+                                Long::doubleValue));
+        metrics.counter("dotkv.security.audit_dropped", "", "Lines that the audit log has dropped.", () ->
+                (double) security.droppedAuditLines());
+    }
 
-/** A storage knows its peers by number only. */
+    /** A storage knows its peers by number only. */
     private void learnNames(Agreement agreement) {
         names = agreement.state().members().stream()
                 .collect(Collectors.toMap(

@@ -59,7 +59,8 @@ final class Node {
                 security.certificates().map(own -> own::http));
         this.ports = new Ports(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
-        metrics.observe(security); this.layers = new Layers(settings, ports, metrics, this::fail);
+        metrics.observe(security);
+        this.layers = new Layers(settings, ports, metrics, this::fail);
         layers.build();
         this.server = new NodeServer(
                 settings.listen().socketAddress(),

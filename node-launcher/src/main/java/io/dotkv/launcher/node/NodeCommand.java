@@ -206,7 +206,12 @@ public final class NodeCommand implements Callable<Integer> {
         Set<Service> running = layers.running();
         boolean member = running.contains(Service.CLUSTER);
         refuse(!seeds.isEmpty() && !member, "--seeds is for the process that runs the cluster layer");
-        refuse(!member && layers.remote().cluster().isEmpty() && security.nodeName().isPresent(), "--certs needs --cluster in a process without the cluster layer, which has the users and the revoked certificates"); refuse(expect != null && !member, "--expect is for the process that runs the cluster layer");
+        refuse(
+                !member
+                        && layers.remote().cluster().isEmpty()
+                        && security.nodeName().isPresent(),
+                "--certs needs --cluster in a process without the cluster layer, which has the users and the revoked certificates");
+        refuse(expect != null && !member, "--expect is for the process that runs the cluster layer");
         refuse(
                 !seeds.isEmpty() && expect == null,
                 "--seeds needs --expect, the number of nodes that form the cluster, the same on every node");

@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.launcher.security.NodeSecurity;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dotkv.launcher.node.limits.IncomingRequests;
 import io.dotkv.launcher.node.limits.UnsentAnswers;
+import io.dotkv.launcher.security.NodeSecurity;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -25,10 +25,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * yet within bounds.
  */
 final class ParsedRequests implements ServerInterceptor {
-    private final UnsentAnswers unsent; private final NodeSecurity security;
+    private final UnsentAnswers unsent;
+    private final NodeSecurity security;
 
     /** @param unsentBytes how many bytes of answers to single calls may wait to go out */
-    ParsedRequests(long unsentBytes, NodeSecurity security) { this.security = security;
+    ParsedRequests(long unsentBytes, NodeSecurity security) {
+        this.security = security;
         unsent = new UnsentAnswers(unsentBytes);
     }
 
@@ -70,12 +72,13 @@ final class ParsedRequests implements ServerInterceptor {
 
         @Override
         @SuppressWarnings("unchecked") // All requests are unparsed here.
-public void onMessage(Q bytes) {
+        public void onMessage(Q bytes) {
             if (call.refused) {
                 return;
             }
             try {
-                super.onMessage((Q) security.bounded(call.getMethodDescriptor(), (InputStream) bytes, NodeServer.MAX_MESSAGE_BYTES));
+                super.onMessage((Q) security.bounded(
+                        call.getMethodDescriptor(), (InputStream) bytes, NodeServer.MAX_MESSAGE_BYTES));
             } catch (StatusRuntimeException e) {
                 // A compressed message that is too large when it is unpacked ends the parse without a cause.
                 if (!(e.getCause() instanceof InvalidProtocolBufferException)

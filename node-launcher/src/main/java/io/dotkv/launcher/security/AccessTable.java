@@ -1,7 +1,5 @@
 package io.dotkv.launcher.security;
 
-import io.dotkv.proto.backup.v1.BackupServiceGrpc;
-import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import static io.dotkv.launcher.security.AccessLevel.ADMIN;
 import static io.dotkv.launcher.security.AccessLevel.ANYONE;
 import static io.dotkv.launcher.security.AccessLevel.NODE;
@@ -10,9 +8,11 @@ import static io.dotkv.launcher.security.AccessLevel.READ;
 import static io.dotkv.launcher.security.AccessLevel.USER;
 import static io.dotkv.launcher.security.AccessLevel.WRITE;
 
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
@@ -209,7 +209,12 @@ final class AccessTable {
         rule(NODE, ClusterServiceGrpc.getFormMethod(), (request, check) -> check.sentBy(request.getFormer()));
     }
 
-    private void administration() { allow(OPERATE, BackupServiceGrpc.getDescribeSourceMethod(), BackupServiceGrpc.getReadSnapshotMethod()); allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod()); allow(USER, NodeServiceGrpc.getGetTraceMethod()); allow(OPERATE, NodeServiceGrpc.getGetConfigMethod()); allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
+    private void administration() {
+        allow(OPERATE, BackupServiceGrpc.getDescribeSourceMethod(), BackupServiceGrpc.getReadSnapshotMethod());
+        allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod());
+        allow(USER, NodeServiceGrpc.getGetTraceMethod());
+        allow(OPERATE, NodeServiceGrpc.getGetConfigMethod());
+        allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(ANYONE, SecurityServiceGrpc.getJoinMethod());
         allow(USER, SecurityServiceGrpc.getWhoAmIMethod());
         allow(OPERATE, SecurityServiceGrpc.getGetStatusMethod());

@@ -87,7 +87,10 @@ final class AuditTrail implements AutoCloseable {
             fields.put(
                     "request", Ascii.truncate(SECRETS.matcher(text).replaceAll("..."), MAX_REQUEST_CHARACTERS, "..."));
         }
-        if (request instanceof JoinRequest join) { fields.put("serial", SecurityGrpcService.serialOf(join).toString(16)); } fields.put("status", status);
+        if (request instanceof JoinRequest join) {
+            fields.put("serial", SecurityGrpcService.serialOf(join).toString(16));
+        }
+        fields.put("status", status);
         calls.write(fields);
     }
 

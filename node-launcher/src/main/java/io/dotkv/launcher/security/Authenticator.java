@@ -19,13 +19,15 @@ final class Authenticator {
 
     private static final String BEARER = "Bearer ";
 
-    private final String cluster; private final Revocations revoked;
+    private final String cluster;
+    private final Revocations revoked;
     private final PolicyRegister register;
     private final Optional<JwtVerifier> jwt;
     private final Map<X509Certificate, Optional<CertificateName>> names =
             new MapMaker().weakKeys().makeMap();
 
-    Authenticator(String cluster, PolicyRegister register, Optional<JwtVerifier> jwt, Revocations revoked) { this.revoked = revoked;
+    Authenticator(String cluster, PolicyRegister register, Optional<JwtVerifier> jwt, Revocations revoked) {
+        this.revoked = revoked;
         this.cluster = cluster;
         this.register = register;
         this.jwt = jwt;
@@ -34,12 +36,15 @@ final class Authenticator {
     /** The caller with its current roles, or a {@link DeniedException} if its credentials are not valid. */
     Caller identify(OpenConnection connection, @Nullable String authorization) {
         if (authorization != null) {
-// Refuses before an attempt is counted.
-var _ = register.current();
+            // Refuses before an attempt is counted.
+            var _ = register.current();
             if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
                 throw refused("INVALID_TOKEN", "The header authorization has the form \"Bearer TOKEN\".");
             }
-            if (!connection.mayTryToken()) { throw refused("INVALID_TOKEN", "This connection has sent too many tokens that were not valid."); } return ofToken(authorization.substring(BEARER.length()).strip(), System.currentTimeMillis());
+            if (!connection.mayTryToken()) {
+                throw refused("INVALID_TOKEN", "This connection has sent too many tokens that were not valid.");
+            }
+            return ofToken(authorization.substring(BEARER.length()).strip(), System.currentTimeMillis());
         }
         X509Certificate certificate = connection.certificate();
         return certificate == null ? Caller.ANONYMOUS : ofCertificate(certificate, connection);

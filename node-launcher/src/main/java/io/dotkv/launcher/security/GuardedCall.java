@@ -1,14 +1,14 @@
 package io.dotkv.launcher.security;
 
-import io.dotkv.proto.backup.v1.BackupServiceGrpc;
-import io.dotkv.launcher.node.limits.RequestSize;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import io.dotkv.launcher.connection.OpenConnection;
 import io.dotkv.launcher.node.limits.IncomingRequests;
+import io.dotkv.launcher.node.limits.RequestSize;
 import io.dotkv.launcher.policy.DeniedException;
 import io.dotkv.launcher.security.AccessTable.AccessRule;
 import io.dotkv.launcher.security.AuditTrail.CallInfo;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -41,9 +41,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int CALL_BYTES = 2 << 10;
 
     /** The same for a stream of requests. The transport keeps those that are not asked for yet. */
-private static final int STREAM_BYTES = 256 << 10;
+    private static final int STREAM_BYTES = 256 << 10;
 
-/** Smaller answers always pass. */
+    /** Smaller answers always pass. */
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
@@ -79,7 +79,8 @@ private static final int STREAM_BYTES = 256 << 10;
     Listener<Q> start(Metadata headers, ServerCallHandler<Q, R> next) {
         try {
             authenticate();
-            if (caller.kind() != Caller.Kind.NODE && !isExempt()) { quota = control.quotaOf(caller.user());
+            if (caller.kind() != Caller.Kind.NODE && !isExempt()) {
+                quota = control.quotaOf(caller.user());
                 count(getMethodDescriptor().getType().clientSendsOneMessage() ? CALL_BYTES : STREAM_BYTES);
                 requireRoom(Code.RESOURCE_EXHAUSTED);
                 IncomingRequests.onBytes(this::received);
@@ -141,8 +142,12 @@ private static final int STREAM_BYTES = 256 << 10;
     /** Once a second. */
     void recheck() {
         // A watch ends by itself when its consumer is slow.
-boolean isUnread = !getMethodDescriptor().getType().clientSendsOneMessage() && !isReady();
-if ((waitsForClient || isUnread) && caller.kind() != Caller.Kind.NODE && stalledSeconds.incrementAndGet() > STALL_SECONDS) { connection.abort(); }
+        boolean isUnread = !getMethodDescriptor().getType().clientSendsOneMessage() && !isReady();
+        if ((waitsForClient || isUnread)
+                && caller.kind() != Caller.Kind.NODE
+                && stalledSeconds.incrementAndGet() > STALL_SECONDS) {
+            connection.abort();
+        }
         // A unary call is checked once more when its request is complete, and is answered after that.
         if (isClosed || getMethodDescriptor().getType().serverSendsOneMessage()) {
             return;
@@ -216,7 +221,8 @@ if ((waitsForClient || isUnread) && caller.kind() != Caller.Kind.NODE && stalled
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
             control.audit().denied(info(), "INVALID_TOKEN", status.getDescription());
         } else if (rule.level() == AccessLevel.ADMIN
-                || (rule.level() == AccessLevel.OPERATE && (caller.kind() == Caller.Kind.USER || rpc().startsWith(BackupServiceGrpc.SERVICE_NAME)))
+                || (rule.level() == AccessLevel.OPERATE
+                        && (caller.kind() == Caller.Kind.USER || rpc().startsWith(BackupServiceGrpc.SERVICE_NAME)))
                 || (request instanceof JoinRequest && status.isOk())) {
             control.audit().called(info(), request, status.getCode().name());
         }
@@ -239,7 +245,8 @@ if ((waitsForClient || isUnread) && caller.kind() != Caller.Kind.NODE && stalled
 
     @Override
     @SuppressWarnings("unchecked") // The filtered answer has the type of the answer.
-    public synchronized void sendMessage(R message) { stalledSeconds.set(0);
+    public synchronized void sendMessage(R message) {
+        stalledSeconds.set(0);
         if (quota != null && getMethodDescriptor().getType().serverSendsOneMessage()) {
             countAnswer(((Message) message).getSerializedSize());
         }
@@ -282,7 +289,7 @@ if ((waitsForClient || isUnread) && caller.kind() != Caller.Kind.NODE && stalled
     private final class RequestListener extends SimpleForwardingServerCallListener<Q> {
         private long parsedBytes;
 
-RequestListener(Listener<Q> handler) {
+        RequestListener(Listener<Q> handler) {
             super(handler);
         }
 
@@ -290,8 +297,13 @@ RequestListener(Listener<Q> handler) {
         public void onMessage(Q message) {
             if (getMethodDescriptor().getType().clientSendsOneMessage()) {
                 request = message;
-// The most that a small request can take when it is parsed. A caller can keep it by not ending the call.
-parsedBytes = quota == null ? 0 : (long) RequestSize.FIELD_BYTES * Math.min(((Message) message).getSerializedSize(), RequestSize.SMALL_BYTES); count(parsedBytes);
+                // The most that a small request can take when it is parsed. A caller can keep it by not ending the
+                // call.
+                parsedBytes = quota == null
+                        ? 0
+                        : (long) RequestSize.FIELD_BYTES
+                                * Math.min(((Message) message).getSerializedSize(), RequestSize.SMALL_BYTES);
+                count(parsedBytes);
             } else {
                 countOnly(STREAM_BYTES);
             }
@@ -320,7 +332,8 @@ parsedBytes = quota == null ? 0 : (long) RequestSize.FIELD_BYTES * Math.min(((Me
                 deny(denial);
             }
             if (!isDenied) {
-                waitForClient(isClosed); count(getMethodDescriptor().getType().serverSendsOneMessage() ? -parsedBytes : 0);
+                waitForClient(isClosed);
+                count(getMethodDescriptor().getType().serverSendsOneMessage() ? -parsedBytes : 0);
                 super.onHalfClose();
             }
         }

@@ -1,22 +1,22 @@
 package io.dotkv.launcher.security;
 
-import io.dotkv.launcher.node.limits.RequestSize;
-import java.io.InputStream;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.grpc.MethodDescriptor;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.kernel.system.DurableFile;
+import io.dotkv.launcher.node.limits.RequestSize;
 import io.dotkv.launcher.policy.PolicyRegister;
 import io.dotkv.launcher.tls.CertificateAuthority;
 import io.dotkv.launcher.tls.NodeCertificates;
 import io.dotkv.launcher.tls.PeerNegotiator;
 import io.dotkv.proto.security.v1.Protection;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +82,8 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     private void protect(Path folder, Path data, long userBytes) throws IOException {
-        Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register); NodeCertificates own = new NodeCertificates(folder, revoked::contains);
+        Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register);
+        NodeCertificates own = new NodeCertificates(folder, revoked::contains);
         String cluster = own.name().cluster();
         Optional<JwtVerifier> jwt = options.jwtKeys == null
                 ? Optional.empty()
@@ -92,13 +93,14 @@ public final class NodeSecurity implements AutoCloseable {
                 options.authority == null ? Optional.empty() : Optional.of(new CertificateAuthority(options.authority));
         AuditTrail audit = new AuditTrail(
                 Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
-        AccessControl checks =
-                new AccessControl(table, new Authenticator(cluster, register, jwt, revoked), audit, () -> isOpen, userBytes);
+        AccessControl checks = new AccessControl(
+                table, new Authenticator(cluster, register, jwt, revoked), audit, () -> isOpen, userBytes);
         isOpen = options.isInsecure && Files.notExists(markIn(data));
         certificates = Optional.of(own);
         control = Optional.of(checks);
         everySecond(() -> closeIfEnabled(markIn(data)));
-        everySecond(checks::tick); everySecond(revoked::save);
+        everySecond(checks::tick);
+        everySecond(revoked::save);
         everySecond(own::reload);
         jwt.ifPresent(verifier -> everySecond(verifier::reload));
     }
@@ -142,13 +144,20 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     /** The same request, unless parsing it would take too much memory. Those of nodes and admins are not examined. */
-public InputStream bounded(MethodDescriptor<?, ?> method, InputStream request, int maxBytes) {
- AccessLevel level = table.of(method).level();
- if (level == AccessLevel.NODE || level == AccessLevel.ADMIN || !(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema)) { return request; }
- return RequestSize.checked(request, schema.getMethodDescriptor().getInputType(), level == AccessLevel.ANYONE ? RequestSize.SMALL_BYTES : maxBytes);
-}
+    public InputStream bounded(MethodDescriptor<?, ?> method, InputStream request, int maxBytes) {
+        AccessLevel level = table.of(method).level();
+        if (level == AccessLevel.NODE
+                || level == AccessLevel.ADMIN
+                || !(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema)) {
+            return request;
+        }
+        return RequestSize.checked(
+                request,
+                schema.getMethodDescriptor().getInputType(),
+                level == AccessLevel.ANYONE ? RequestSize.SMALL_BYTES : maxBytes);
+    }
 
-/** The same builder of a channel to another node, with TLS if this one has certificates. */
+    /** The same builder of a channel to another node, with TLS if this one has certificates. */
     public NettyChannelBuilder secure(NettyChannelBuilder builder) {
         certificates.ifPresentOrElse(
                 own -> InternalNettyChannelBuilder.setProtocolNegotiatorFactory(

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.security;
 
-import java.math.BigInteger;
 import static io.dotkv.launcher.policy.DeniedException.require;
 
 import com.google.common.base.Throwables;
@@ -35,6 +34,7 @@ import io.dotkv.proto.security.v1.WhoAmIResponse;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
@@ -131,9 +131,12 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
     }
 
     /** The same for a repeated request, so that one use of a token is one certificate to revoke. */
-static BigInteger serialOf(JoinRequest request) { return new BigInteger(1, Hashing.sha256().hashBytes(request.toByteArray()).asBytes(), 0, 16); }
+    static BigInteger serialOf(JoinRequest request) {
+        return new BigInteger(
+                1, Hashing.sha256().hashBytes(request.toByteArray()).asBytes(), 0, 16);
+    }
 
-private void requireAuthority() {
+    private void requireAuthority() {
         require(authority.isPresent(), "join tokens need a node that runs with --ca, and this one does not");
     }
 
@@ -149,7 +152,9 @@ private void requireAuthority() {
                     .generatePublic(
                             new X509EncodedKeySpec(request.getPublicKey().toByteArray()));
             return JoinResponse.newBuilder()
-                    .setCertificate(authority.orElseThrow().issue(name, request.getHostsList(), key, VALIDITY, serialOf(request)))
+                    .setCertificate(authority
+                            .orElseThrow()
+                            .issue(name, request.getHostsList(), key, VALIDITY, serialOf(request)))
                     .build();
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new DeniedException(

@@ -97,10 +97,14 @@ public final class CertificateAuthority {
      * {@link IllegalArgumentException}.
      */
     public String issue(CertificateName name, List<String> hosts, PublicKey subjectKey, Duration validity)
-            throws IOException { return issue(name, hosts, subjectKey, validity, newSerial()); }
+            throws IOException {
+        return issue(name, hosts, subjectKey, validity, newSerial());
+    }
 
-/** The same with a serial number. */
-public String issue(CertificateName name, List<String> hosts, PublicKey subjectKey, Duration validity, BigInteger serial) throws IOException {
+    /** The same with a serial number. */
+    public String issue(
+            CertificateName name, List<String> hosts, PublicKey subjectKey, Duration validity, BigInteger serial)
+            throws IOException {
         GeneralName[] names = Stream.concat(
                         Stream.of(new GeneralName(GeneralName.uniformResourceIdentifier, name.uri())),
                         hosts.stream().map(CertificateAuthority::host))
@@ -145,16 +149,11 @@ public String issue(CertificateName name, List<String> hosts, PublicKey subjectK
                 .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(key.getEncoded()));
     }
 
-    private static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, PublicKey key, Duration validity, BigInteger serial)
-            throws IOException {
+    private static X509v3CertificateBuilder builder(
+            X500Name issuer, X500Name subject, PublicKey key, Duration validity, BigInteger serial) throws IOException {
         Instant now = Instant.now();
         return new JcaX509v3CertificateBuilder(
-                        issuer,
-                        serial,
-                        Date.from(now.minus(CLOCK_SKEW)),
-                        Date.from(now.plus(validity)),
-                        subject,
-                        key)
+                        issuer, serial, Date.from(now.minus(CLOCK_SKEW)), Date.from(now.plus(validity)), subject, key)
                 .addExtension(Extension.subjectKeyIdentifier, false, idOf(key));
     }
 
@@ -169,5 +168,7 @@ public String issue(CertificateName name, List<String> hosts, PublicKey subjectK
         }
     }
 
-private static BigInteger newSerial() { return new BigInteger(127, RANDOM); }
+    private static BigInteger newSerial() {
+        return new BigInteger(127, RANDOM);
+    }
 }

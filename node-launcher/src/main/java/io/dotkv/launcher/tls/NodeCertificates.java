@@ -129,5 +129,7 @@ public final class NodeCertificates {
         return current.client;
     }
 
-boolean isRevoked(X509Certificate peer) { return isRevoked.test(peer); }
+    boolean isRevoked(X509Certificate peer) {
+        return isRevoked.test(peer);
+    }
 }

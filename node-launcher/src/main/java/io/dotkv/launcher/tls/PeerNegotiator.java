@@ -1,10 +1,5 @@
 package io.dotkv.launcher.tls;
 
-import java.security.cert.CertificateException;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import java.security.cert.X509Certificate;
 import com.google.common.base.Throwables;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
@@ -14,9 +9,14 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.Objects;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,10 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        ChannelHandler negotiation = (allowsPlaintext.getAsBoolean() && hasFailed.getAndSet(false) ? InternalProtocolNegotiators.plaintext() : InternalProtocolNegotiators.tls(certificates.client(), null, null)).newHandler(http2);
+        ChannelHandler negotiation = (allowsPlaintext.getAsBoolean() && hasFailed.getAndSet(false)
+                        ? InternalProtocolNegotiators.plaintext()
+                        : InternalProtocolNegotiators.tls(certificates.client(), null, null))
+                .newHandler(http2);
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void handlerAdded(ChannelHandlerContext context) {
@@ -57,22 +60,48 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
                 SslHandler handler = context.pipeline().get(SslHandler.class);
                 if (handler != null) {
                     var _ = handler.handshakeFuture().addListener(done -> {
-// Not a part of the handshake, since a resumed session skips its checks.
-boolean isRevoked = !isAllowed(handler); ended(http2.getAuthority(), isRevoked ? new CertificateException("its certificate is revoked") : done.cause()); if (isRevoked) { var _ = context.close(); } });
+                        // Not a part of the handshake, since a resumed session skips its checks.
+                        boolean isRevoked = !isAllowed(handler);
+                        ended(
+                                http2.getAuthority(),
+                                isRevoked ? new CertificateException("its certificate is revoked") : done.cause());
+                        if (isRevoked) {
+                            var _ = context.close();
+                        }
+                    });
                 }
-                ScheduledFuture<?> check = context.executor().scheduleWithFixedDelay(() -> { if (!isAllowed(handler)) { var _ = context.close(); } }, 1, 1, TimeUnit.SECONDS);
-var _ = context.channel().closeFuture().addListener(_ -> check.cancel(false));
+                ScheduledFuture<?> check = context.executor()
+                        .scheduleWithFixedDelay(
+                                () -> {
+                                    if (!isAllowed(handler)) {
+                                        var _ = context.close();
+                                    }
+                                },
+                                1,
+                                1,
+                                TimeUnit.SECONDS);
+                var _ = context.channel().closeFuture().addListener(_ -> check.cancel(false));
             }
         };
     }
 
-    /** An open connection ends when the certificate of its node is revoked, or when it has no TLS and that is required now. */
-private boolean isAllowed(@Nullable SslHandler tls) {
- try { return tls == null ? allowsPlaintext.getAsBoolean() : !tls.handshakeFuture().isSuccess() || !certificates.isRevoked((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
- } catch (SSLPeerUnverifiedException e) { return false; }
-}
+    /**
+     * An open connection ends when the certificate of its node is revoked, or when it has no TLS and that is required
+     * now.
+     */
+    private boolean isAllowed(@Nullable SslHandler tls) {
+        try {
+            return tls == null
+                    ? allowsPlaintext.getAsBoolean()
+                    : !tls.handshakeFuture().isSuccess()
+                            || !certificates.isRevoked(
+                                    (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException e) {
+            return false;
+        }
+    }
 
-private void ended(String address, @Nullable Throwable failure) {
+    private void ended(String address, @Nullable Throwable failure) {
         if (!hasFailed.getAndSet(failure != null) && failure != null) {
             LOG.warn(
                     "The TLS handshake with {} failed: {}",

@@ -4,20 +4,19 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
-import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Accepts a server if its certificate is valid, and is that of a node of the cluster. */
 final class ServerCheck extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager roots;
-    private final Optional<String> cluster; private final boolean checksHost;
-    
+    private final Optional<String> cluster;
+    private final boolean checksHost;
 
-    ServerCheck(X509ExtendedTrustManager roots, Optional<String> cluster,  boolean checksHost) { this.checksHost = checksHost;
+    ServerCheck(X509ExtendedTrustManager roots, Optional<String> cluster, boolean checksHost) {
+        this.checksHost = checksHost;
         this.roots = roots;
         this.cluster = cluster;
-        
     }
 
     @Override
@@ -29,7 +28,6 @@ final class ServerCheck extends X509ExtendedTrustManager {
             throw new CertificateException("its certificate is not that of a node"
                     + cluster.map(" of cluster "::concat).orElse(""));
         }
-        
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -76,12 +75,20 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
     }
 
     /** For the connections of a client, which checks the host name too. */
-public SslContext clientContext() throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster),  true)); }
+    public SslContext clientContext() throws IOException {
+        return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), true));
+    }
 
-/** For connections between nodes. These reach their seeds by IP address, so only the URI name counts. */
-SslContext peerContext() throws IOException { return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster),  false)); }
+    /** For connections between nodes. These reach their seeds by IP address, so only the URI name counts. */
+    SslContext peerContext() throws IOException {
+        return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), false));
+    }
 
-private SslContext connecting(ServerCheck check) throws IOException { SslContextBuilder builder = SslContextBuilder.forClient().trustManager(check); key.ifPresent(own -> builder.keyManager(own, chain)); return build(builder); }
+    private SslContext connecting(ServerCheck check) throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient().trustManager(check);
+        key.ifPresent(own -> builder.keyManager(own, chain));
+        return build(builder);
+    }
 
     /** For the port of a node. Clients with a token need no certificate. */
     SslContext serverContext() throws IOException {

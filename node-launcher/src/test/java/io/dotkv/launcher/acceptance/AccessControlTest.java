@@ -1,7 +1,5 @@
 package io.dotkv.launcher.acceptance;
 
-import io.dotkv.proto.security.v1.JoinRequest;
-import io.dotkv.proto.replication.v1.PutRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,8 +34,10 @@ import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.PipelineRequest;
+import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScanRequest;
+import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -399,7 +399,11 @@ final class AccessControlTest {
         credentials.run(0, "cert create-node n1 --ca ~/forged-ca --host localhost --out ~/forged");
         ManagedChannel forged = careless("forged");
         assertThat(whoAmI(forged)).isIn(Status.Code.UNAVAILABLE, Status.Code.UNAUTHENTICATED);
-        forged.shutdownNow(); assertThat(credentials.run(4, "get k --certs ~/reader -e 127.0.0.1:" + node.port()).err()).contains("TLS handshake");
+        forged.shutdownNow();
+        assertThat(credentials
+                        .run(4, "get k --certs ~/reader -e 127.0.0.1:" + node.port())
+                        .err())
+                .contains("TLS handshake");
         assertThat(run(4, "get k --certs ~/forged").err()).contains("TLS handshake");
         assertThat(run(4, "get k --certs ~/other").err()).contains("not that of a node of cluster other");
         assertThat(credentials
@@ -478,7 +482,8 @@ final class AccessControlTest {
                         == 0)
                 .boxed()
                 .toList();
-        assertThat(admitted).hasSize(2); assertThat(manage("token list -o json")).contains(credentials.serial("j" + admitted.getFirst()));
+        assertThat(admitted).hasSize(2);
+        assertThat(manage("token list -o json")).contains(credentials.serial("j" + admitted.getFirst()));
         assertThat(run(0, "security whoami --certs ~/j" + admitted.getFirst()).out())
                 .contains("node j");
     }
@@ -559,16 +564,27 @@ final class AccessControlTest {
         }
     }
 
-@Test void aRequestThatExpandsIsRefusedBeforeItIsParsed() throws Exception {
- JoinRequest join = JoinRequest.newBuilder().addAllHosts(Collections.nCopies(1_000_000, "a")).build();
- assertThatThrownBy(() -> SecurityServiceGrpc.newBlockingStub(withToken("")).withCompression("gzip").join(join)).hasMessageContaining("more than 16384 bytes");
- GetManyRequest gets = GetManyRequest.newBuilder().addAllGets(Collections.nCopies(1_000_000, GetRequest.getDefaultInstance())).build();
- for (String compression : List.of("gzip", "identity")) {
-  var stub = ReplicationServiceGrpc.newBlockingStub(caller("admin")).withCompression(compression);
-  assertThatThrownBy(() -> stub.getMany(gets)).hasMessageContaining("500000 fields");
-  String large = compression.repeat(100_000);
-  stub.put(PutRequest.newBuilder().setKey("large").setValue(large).build());
-  assertThat(stub.get(GetRequest.newBuilder().setKey("large").build()).getValues(0).getValue()).isEqualTo(large);
- }
-}
+    @Test
+    void aRequestThatExpandsIsRefusedBeforeItIsParsed() throws Exception {
+        JoinRequest join = JoinRequest.newBuilder()
+                .addAllHosts(Collections.nCopies(1_000_000, "a"))
+                .build();
+        assertThatThrownBy(() -> SecurityServiceGrpc.newBlockingStub(withToken(""))
+                        .withCompression("gzip")
+                        .join(join))
+                .hasMessageContaining("more than 16384 bytes");
+        GetManyRequest gets = GetManyRequest.newBuilder()
+                .addAllGets(Collections.nCopies(1_000_000, GetRequest.getDefaultInstance()))
+                .build();
+        for (String compression : List.of("gzip", "identity")) {
+            var stub = ReplicationServiceGrpc.newBlockingStub(caller("admin")).withCompression(compression);
+            assertThatThrownBy(() -> stub.getMany(gets)).hasMessageContaining("500000 fields");
+            String large = compression.repeat(100_000);
+            stub.put(PutRequest.newBuilder().setKey("large").setValue(large).build());
+            assertThat(stub.get(GetRequest.newBuilder().setKey("large").build())
+                            .getValues(0)
+                            .getValue())
+                    .isEqualTo(large);
+        }
+    }
 }

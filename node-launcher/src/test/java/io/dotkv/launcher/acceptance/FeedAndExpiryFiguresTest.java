@@ -1,6 +1,5 @@
 package io.dotkv.launcher.acceptance;
 
-import io.dotkv.proto.replication.v1.PutManyRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Multiset;
@@ -14,6 +13,7 @@ import io.dotkv.proto.feed.v1.Mode;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.Consistency;
+import io.dotkv.proto.replication.v1.PutManyRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.ScanRequest;
 import io.grpc.Context;
@@ -234,28 +234,41 @@ final class FeedAndExpiryFiguresTest {
         }
     }
 
-/** New sessions come at the rate at which old ones expire. It takes 75 minutes. */
-@Test void aSessionStoreKeepsItsSize() {
- int lifetimeSeconds = 1800;
- try (RunningCluster cluster = new RunningCluster()) {
-  Instant begin = Instant.now();
-  for (int second = 1; second <= 75 * 60; second++) {
-   PutManyRequest.Builder sessions = PutManyRequest.newBuilder();
-   for (int each = 0; each < KEYS / lifetimeSeconds; each++) {
-    String id = UUID.randomUUID().toString();
-    sessions.addPutsBuilder().setKey(id).setValue(id + UUID.randomUUID() + UUID.randomUUID()).getTtlBuilder().setSeconds(lifetimeSeconds);
-   }
-   RunningNode coordinator = cluster.node(1 + second % 3);
-   Calls.answered(LONG, "the sessions are sent", () -> coordinator.replication().putMany(sessions.build()));
-   LockSupport.parkUntil(begin.plusSeconds(second).toEpochMilli());
-   if (second % 300 == 0) {
-    var described = coordinator.storage().describe(DescribeRequest.getDefaultInstance());
-    print("after %d min: about %d keys, %.0f MB", Duration.between(begin, Instant.now()).toMinutes(), described.getKeysEstimate(), described.getDiskBytes() / 1e6);
-   }
-  }
-  String live = Calls.command(cluster.node(1).endpoint(), "count", "-o", "raw").strip();
-  print("%s sessions are live", live);
-  assertThat(Long.parseLong(live)).isBetween(KEYS * 8L / 10, KEYS * 11L / 10);
- }
-}
+    /** New sessions come at the rate at which old ones expire. It takes 75 minutes. */
+    @Test
+    void aSessionStoreKeepsItsSize() {
+        int lifetimeSeconds = 1800;
+        try (RunningCluster cluster = new RunningCluster()) {
+            Instant begin = Instant.now();
+            for (int second = 1; second <= 75 * 60; second++) {
+                PutManyRequest.Builder sessions = PutManyRequest.newBuilder();
+                for (int each = 0; each < KEYS / lifetimeSeconds; each++) {
+                    String id = UUID.randomUUID().toString();
+                    sessions.addPutsBuilder()
+                            .setKey(id)
+                            .setValue(id + UUID.randomUUID() + UUID.randomUUID())
+                            .getTtlBuilder()
+                            .setSeconds(lifetimeSeconds);
+                }
+                RunningNode coordinator = cluster.node(1 + second % 3);
+                Calls.answered(
+                        LONG,
+                        "the sessions are sent",
+                        () -> coordinator.replication().putMany(sessions.build()));
+                LockSupport.parkUntil(begin.plusSeconds(second).toEpochMilli());
+                if (second % 300 == 0) {
+                    var described = coordinator.storage().describe(DescribeRequest.getDefaultInstance());
+                    print(
+                            "after %d min: about %d keys, %.0f MB",
+                            Duration.between(begin, Instant.now()).toMinutes(),
+                            described.getKeysEstimate(),
+                            described.getDiskBytes() / 1e6);
+                }
+            }
+            String live = Calls.command(cluster.node(1).endpoint(), "count", "-o", "raw")
+                    .strip();
+            print("%s sessions are live", live);
+            assertThat(Long.parseLong(live)).isBetween(KEYS * 8L / 10, KEYS * 11L / 10);
+        }
+    }
 }

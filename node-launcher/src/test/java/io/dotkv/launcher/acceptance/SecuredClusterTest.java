@@ -74,7 +74,8 @@ final class SecuredClusterTest {
                                         .exitCode()
                                 == 0);
             });
-            failures.clear(); String connected = files.serial("n3");
+            failures.clear();
+            String connected = files.serial("n3");
             underLoad(files.of("ca", token), () -> rotate(files, asNode));
             assertThat(failures).isEmpty();
             assertThat(files.run(0, "count --prefix app/ -o raw" + asNode).out().strip())
@@ -94,11 +95,17 @@ final class SecuredClusterTest {
             System.out.println(
                     "rotated: " + written + " writes; revoked in " + (System.nanoTime() - before) / 1_000_000 + " ms");
 
-// The open connections of n3 have its former certificate. It comes back with the new one.
-files.run(0, "cert revoke " + connected + asNode);
-Calls.await(PATIENCE, "n3 takes writes", () -> Run.of(files.words("put k v -c all" + asNode)).exitCode() == 0);
-files.run(0, "cert revoke " + files.serial("n3") + asNode);
-Calls.await(PATIENCE, "n3 gets no writes", () -> Run.of(files.words("put k v -c all" + asNode)).exitCode() == 4);
+            // The open connections of n3 have its former certificate. It comes back with the new one.
+            files.run(0, "cert revoke " + connected + asNode);
+            Calls.await(
+                    PATIENCE,
+                    "n3 takes writes",
+                    () -> Run.of(files.words("put k v -c all" + asNode)).exitCode() == 0);
+            files.run(0, "cert revoke " + files.serial("n3") + asNode);
+            Calls.await(
+                    PATIENCE,
+                    "n3 gets no writes",
+                    () -> Run.of(files.words("put k v -c all" + asNode)).exitCode() == 4);
         }
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AuditLogTest {
     @Test
     void itIsRotatedAndBoundedAndTellsWhatItDropped(@TempDir Path folder) throws IOException {
-        
+
         try (AuditLog log = new AuditLog(folder.resolve("calls.jsonl"), 1000)) {
             for (int line = 0; line < 1000; line++) {
                 log.write(new TreeMap<>(Map.of("line", line)));

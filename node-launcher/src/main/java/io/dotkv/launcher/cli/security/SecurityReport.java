@@ -1,11 +1,5 @@
 package io.dotkv.launcher.cli.security;
 
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import java.util.function.Function;
-import io.dotkv.proto.cluster.v1.Member;
-import io.dotkv.proto.cluster.v1.Addresses;
 import com.google.common.collect.Maps;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Timestamps;
@@ -15,6 +9,8 @@ import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.ClusterSurvey;
 import io.dotkv.launcher.tls.TlsFiles;
+import io.dotkv.proto.cluster.v1.Addresses;
+import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.security.v1.GetStatusRequest;
 import io.dotkv.proto.security.v1.GetStatusResponse;
 import io.dotkv.proto.security.v1.Protection;
@@ -25,7 +21,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -35,18 +34,30 @@ import java.util.function.Predicate;
  * @param answers of those that have answered, by name
  */
 public record SecurityReport(List<String> members, Map<String, GetStatusResponse> answers) {
-    private static final Map<String, Function<Addresses, String>> LAYERS = Map.of("", Addresses::getCluster, "/storage", Addresses::getStorage, "/gossip", Addresses::getGossip);
+    private static final Map<String, Function<Addresses, String>> LAYERS =
+            Map.of("", Addresses::getCluster, "/storage", Addresses::getStorage, "/gossip", Addresses::getGossip);
 
-/** Asks the members. */
+    /** Asks the members. */
     public static SecurityReport of(ClusterSurvey survey) {
- SortedSet<String> processes = new TreeSet<>(); Map<String, GetStatusResponse> answers = new TreeMap<>();
- List<Member> members = survey.views().stream().flatMap(view -> view.getMembersList().stream().filter(member -> member.hasNumber() || view.getClusterId().isEmpty())).toList();
- LAYERS.forEach((suffix, layer) -> {
-  Function<Addresses, String> own = all -> suffix.isEmpty() || !layer.apply(all).equals(all.getCluster()) ? layer.apply(all) : "";
-  members.stream().filter(member -> suffix.isEmpty() || !own.apply(member.getAddresses()).isEmpty()).forEach(member -> processes.add(member.getNode() + suffix));
-  survey.askMembers(own, SecurityServiceGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance()).forEach((node, status) -> answers.put(node + suffix, status));
- });
- return new SecurityReport(List.copyOf(processes), answers); }
+        SortedSet<String> processes = new TreeSet<>();
+        Map<String, GetStatusResponse> answers = new TreeMap<>();
+        List<Member> members = survey.views().stream()
+                .flatMap(view -> view.getMembersList().stream()
+                        .filter(member ->
+                                member.hasNumber() || view.getClusterId().isEmpty()))
+                .toList();
+        LAYERS.forEach((suffix, layer) -> {
+            Function<Addresses, String> own =
+                    all -> suffix.isEmpty() || !layer.apply(all).equals(all.getCluster()) ? layer.apply(all) : "";
+            members.stream()
+                    .filter(member -> suffix.isEmpty()
+                            || !own.apply(member.getAddresses()).isEmpty())
+                    .forEach(member -> processes.add(member.getNode() + suffix));
+            survey.askMembers(own, SecurityServiceGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
+                    .forEach((node, status) -> answers.put(node + suffix, status));
+        });
+        return new SecurityReport(List.copyOf(processes), answers);
+    }
 
     static SecurityReport of(Client client) throws CallFailed {
         return of(ClusterSurvey.of(client));

@@ -50,9 +50,14 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
     }
 
     /** Tells the listener of the present call how much more its request takes when it is parsed. */
-static void expanded(long more) { Incoming incoming = OF_CALL.get(); if (incoming != null) { incoming.listener.accept(more); } }
+    static void expanded(long more) {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null) {
+            incoming.listener.accept(more);
+        }
+    }
 
-/** What has come in of the next message of one call. The transport's thread, but for the end. */
+    /** What has come in of the next message of one call. The transport's thread, but for the end. */
     private final class Incoming extends ServerStreamTracer {
         private final AtomicLong ofCall = new AtomicLong();
         private volatile @Nullable Runnable refusal;

@@ -61,13 +61,17 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
                         .build());
     }
 
-    /** Only a request with a condition is shown the value, also if it repeats the id of another: its caller may read. */
-@Override
+    /**
+     * Only a request with a condition is shown the value, also if it repeats the id of another: its caller may read.
+     */
+    @Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
         write(codec().add(request), request.getRequestId(), out, batch -> {
             PutResponse.Builder response =
                     PutResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
-            if (request.hasOnlyIf()) { batch.getCurrentList().forEach(response::setCurrent); }
+            if (request.hasOnlyIf()) {
+                batch.getCurrentList().forEach(response::setCurrent);
+            }
             return response.build();
         });
     }
@@ -77,7 +81,9 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
         write(codec().add(request), request.getRequestId(), out, batch -> {
             DeleteResponse.Builder response =
                     DeleteResponse.newBuilder().setResult(batch.getResult()).setVersion(batch.getVersion());
-            if (request.hasOnlyIf()) { batch.getCurrentList().forEach(response::setCurrent); }
+            if (request.hasOnlyIf()) {
+                batch.getCurrentList().forEach(response::setCurrent);
+            }
             return response.build();
         });
     }
