@@ -1,5 +1,7 @@
 package io.dotkv.launcher.connection;
 
+import io.dotkv.launcher.tls.TlsFiles;
+import java.util.List;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
@@ -39,7 +41,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean trusted;
     private volatile boolean encrypted;
-    private volatile @Nullable X509Certificate certificate;
+    private volatile List<X509Certificate> chain = List.of();
     private final AtomicBoolean leaving = new AtomicBoolean();
 
     OpenConnection(Channel channel, LongSupplier nanoTime) {
@@ -80,21 +82,15 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     /** Notes the result of the TLS handshake. */
     void encryptedBy(SSLSession session) {
         encrypted = true;
-        try {
-            certificate = (X509Certificate) session.getPeerCertificates()[0];
-        } catch (SSLPeerUnverifiedException none) {
-            certificate = null;
-        }
+        chain = TlsFiles.chainOf(session);
     }
 
     public boolean isEncrypted() {
         return encrypted;
     }
 
-    /** The certificate of the client, which a trusted authority has signed. */
-    public @Nullable X509Certificate certificate() {
-        return certificate;
-    }
+    /** The certificate of the client, which a trusted authority has signed, and its issuers. Empty for none. */
+public List<X509Certificate> chain() { return chain; }
 
     /** Tells the client to connect anew, and cuts off the calls that do not end within a few seconds. */
     public void leaveSoon() {

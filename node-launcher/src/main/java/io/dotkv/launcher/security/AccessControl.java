@@ -67,7 +67,10 @@ final class AccessControl implements ServerInterceptor {
         return authenticator.identify(connection, authorization);
     }
 
-    boolean isOpen() {
+    /** Whether this is the secret of a token. Strangers must not fill the log of calls. */
+boolean knows(String secret) { return authenticator.knows(secret); }
+
+boolean isOpen() {
         return isOpen.getAsBoolean();
     }
 

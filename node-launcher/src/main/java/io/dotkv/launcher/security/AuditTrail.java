@@ -1,5 +1,6 @@
 package io.dotkv.launcher.security;
 
+import io.dotkv.launcher.policy.Secrets;
 import com.google.common.base.Ascii;
 import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.protobuf.ByteString;
@@ -88,7 +89,7 @@ final class AuditTrail implements AutoCloseable {
                     "request", Ascii.truncate(SECRETS.matcher(text).replaceAll("..."), MAX_REQUEST_CHARACTERS, "..."));
         }
         if (request instanceof JoinRequest join) {
-            fields.put("serial", SecurityGrpcService.serialOf(join).toString(16));
+            fields.put("token", Secrets.id(Secrets.hash(join.getToken()))); fields.put("serial", SecurityGrpcService.serialOf(join).toString(16));
         }
         fields.put("status", status);
         calls.write(fields);

@@ -46,11 +46,12 @@ final class Authenticator {
             }
             return ofToken(authorization.substring(BEARER.length()).strip(), System.currentTimeMillis());
         }
-        X509Certificate certificate = connection.certificate();
-        return certificate == null ? Caller.ANONYMOUS : ofCertificate(certificate, connection);
+        return connection.chain().isEmpty() ? Caller.ANONYMOUS : ofCertificate(connection.chain().getFirst(), connection);
     }
 
-    private Caller ofToken(String secret, long wallMillis) {
+    boolean knows(String secret) { return register.known().flatMap(policy -> policy.token(secret, 0)).isPresent(); }
+
+private Caller ofToken(String secret, long wallMillis) {
         if (jwt.isPresent() && secret.contains(".")) {
             return user(jwt.get().subject(secret, wallMillis));
         }
@@ -66,10 +67,10 @@ final class Authenticator {
                 .filter(each -> each.cluster().equals(cluster))
                 .orElseThrow(() -> refused(
                         "WRONG_CLUSTER", "The certificate names no node and no user of cluster " + cluster + "."));
-        if (revoked.contains(certificate)) {
+        if (connection.chain().stream().anyMatch(revoked::contains)) {
             // The client may have a newer one by now.
             connection.leaveSoon();
-            throw refused("CERTIFICATE_REVOKED", "The certificate of " + name + " is revoked.");
+            throw refused("CERTIFICATE_REVOKED", "The certificate of " + name + ", or its issuer, is revoked.");
         }
         if (name.isNode()) {
             return Caller.node(name.name());

@@ -223,7 +223,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         } else if (rule.level() == AccessLevel.ADMIN
                 || (rule.level() == AccessLevel.OPERATE
                         && (caller.kind() == Caller.Kind.USER || rpc().startsWith(BackupServiceGrpc.SERVICE_NAME)))
-                || (request instanceof JoinRequest && status.isOk())) {
+                || (request instanceof JoinRequest join && control.knows(join.getToken()))) {
             control.audit().called(info(), request, status.getCode().name());
         }
     }

@@ -90,15 +90,7 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
      * now.
      */
     private boolean isAllowed(@Nullable SslHandler tls) {
-        try {
-            return tls == null
-                    ? allowsPlaintext.getAsBoolean()
-                    : !tls.handshakeFuture().isSuccess()
-                            || !certificates.isRevoked(
-                                    (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException e) {
-            return false;
-        }
+        return tls == null ? allowsPlaintext.getAsBoolean() : !tls.handshakeFuture().isSuccess() || TlsFiles.chainOf(tls.engine().getSession()).stream().noneMatch(certificates::isRevoked);
     }
 
     private void ended(String address, @Nullable Throwable failure) {

@@ -1,5 +1,7 @@
 package io.dotkv.launcher.tls;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
@@ -58,7 +60,10 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
         PemFiles.write(folder.resolve(CERTIFICATE), certificate);
     }
 
-    Optional<CertificateName> name() {
+    /** The certificates that the other side has presented. */
+public static List<X509Certificate> chainOf(SSLSession session) { try { return Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList(); } catch (SSLPeerUnverifiedException none) { return List.of(); } }
+
+Optional<CertificateName> name() {
         return chain.stream().findFirst().flatMap(CertificateName::of);
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.cli.backup;
 
+import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.launcher.backup.BackupClient;
 import io.dotkv.launcher.backup.BackupStore;
 import io.dotkv.launcher.backup.BackupWriter;
@@ -69,7 +70,7 @@ final class BackupCreateCommand extends ConsoleCommand {
             BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
             backup = isTar ? writer.toTar(path) : writer.toFolder(path);
         } catch (CallFailed failure) {
-            console.say("the backup is incomplete. The same command with --resume continues it.");
+            if (failure.verdict() != RetryDecision.REFUSED) { console.say("the backup is incomplete. The same command with --resume continues it."); }
             throw failure;
         }
         BackupTable.print(console, output.form(), List.of(backup));

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.cli.security;
 
+import io.dotkv.launcher.client.RetryDecision;
 import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Timestamp;
@@ -99,13 +100,13 @@ abstract class PolicyCommand extends ConsoleCommand {
     }
 
     private UpdatePolicyResponse send(Client client, Stream<Change.Builder> changes) throws CallFailed {
-        UpdatePolicyResponse response = client.writeUntilKnown(
+        try { UpdatePolicyResponse response = client.writeUntilKnown(
                 SecurityServiceGrpc.getUpdatePolicyMethod(),
                 UpdatePolicyRequest.newBuilder()
                         .addAllChanges(changes.map(Change.Builder::build).toList())
                         .build());
         awaitSpread(client, response.getRevision());
-        return response;
+        return response; } catch (CallFailed failure) { if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) { console.say("The change needs a majority of the cluster register, and may still take effect. See dotkv cluster status, and repeat the command."); } throw failure; }
     }
 
     /**
