@@ -1,7 +1,6 @@
 package io.dotkv.launcher.connection;
 
 import io.dotkv.launcher.tls.TlsFiles;
-import java.util.List;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
@@ -13,11 +12,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +89,9 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** The certificate of the client, which a trusted authority has signed, and its issuers. Empty for none. */
-public List<X509Certificate> chain() { return chain; }
+    public List<X509Certificate> chain() {
+        return chain;
+    }
 
     /** Tells the client to connect anew, and cuts off the calls that do not end within a few seconds. */
     public void leaveSoon() {

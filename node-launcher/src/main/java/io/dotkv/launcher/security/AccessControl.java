@@ -68,9 +68,11 @@ final class AccessControl implements ServerInterceptor {
     }
 
     /** Whether this is the secret of a token. Strangers must not fill the log of calls. */
-boolean knows(String secret) { return authenticator.knows(secret); }
+    boolean knows(String secret) {
+        return authenticator.knows(secret);
+    }
 
-boolean isOpen() {
+    boolean isOpen() {
         return isOpen.getAsBoolean();
     }
 

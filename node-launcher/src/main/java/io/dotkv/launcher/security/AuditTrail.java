@@ -1,6 +1,5 @@
 package io.dotkv.launcher.security;
 
-import io.dotkv.launcher.policy.Secrets;
 import com.google.common.base.Ascii;
 import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.protobuf.ByteString;
@@ -8,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.dotkv.cluster.register.state.AccessRecord;
 import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.launcher.policy.Secrets;
 import io.dotkv.proto.security.v1.JoinRequest;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -89,7 +89,8 @@ final class AuditTrail implements AutoCloseable {
                     "request", Ascii.truncate(SECRETS.matcher(text).replaceAll("..."), MAX_REQUEST_CHARACTERS, "..."));
         }
         if (request instanceof JoinRequest join) {
-            fields.put("token", Secrets.id(Secrets.hash(join.getToken()))); fields.put("serial", SecurityGrpcService.serialOf(join).toString(16));
+            fields.put("token", Secrets.id(Secrets.hash(join.getToken())));
+            fields.put("serial", SecurityGrpcService.serialOf(join).toString(16));
         }
         fields.put("status", status);
         calls.write(fields);

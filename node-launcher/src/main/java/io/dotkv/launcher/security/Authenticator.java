@@ -46,12 +46,16 @@ final class Authenticator {
             }
             return ofToken(authorization.substring(BEARER.length()).strip(), System.currentTimeMillis());
         }
-        return connection.chain().isEmpty() ? Caller.ANONYMOUS : ofCertificate(connection.chain().getFirst(), connection);
+        return connection.chain().isEmpty()
+                ? Caller.ANONYMOUS
+                : ofCertificate(connection.chain().getFirst(), connection);
     }
 
-    boolean knows(String secret) { return register.known().flatMap(policy -> policy.token(secret, 0)).isPresent(); }
+    boolean knows(String secret) {
+        return register.known().flatMap(policy -> policy.token(secret, 0)).isPresent();
+    }
 
-private Caller ofToken(String secret, long wallMillis) {
+    private Caller ofToken(String secret, long wallMillis) {
         if (jwt.isPresent() && secret.contains(".")) {
             return user(jwt.get().subject(secret, wallMillis));
         }

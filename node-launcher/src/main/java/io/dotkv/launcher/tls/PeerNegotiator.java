@@ -10,13 +10,11 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +88,10 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
      * now.
      */
     private boolean isAllowed(@Nullable SslHandler tls) {
-        return tls == null ? allowsPlaintext.getAsBoolean() : !tls.handshakeFuture().isSuccess() || TlsFiles.chainOf(tls.engine().getSession()).stream().noneMatch(certificates::isRevoked);
+        return tls == null
+                ? allowsPlaintext.getAsBoolean()
+                : !tls.handshakeFuture().isSuccess()
+                        || TlsFiles.chainOf(tls.engine().getSession()).stream().noneMatch(certificates::isRevoked);
     }
 
     private void ended(String address, @Nullable Throwable failure) {

@@ -1,7 +1,5 @@
 package io.dotkv.launcher.tls;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
@@ -21,6 +19,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -61,9 +61,17 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
     }
 
     /** The certificates that the other side has presented. */
-public static List<X509Certificate> chainOf(SSLSession session) { try { return Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList(); } catch (SSLPeerUnverifiedException none) { return List.of(); } }
+    public static List<X509Certificate> chainOf(SSLSession session) {
+        try {
+            return Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException none) {
+            return List.of();
+        }
+    }
 
-Optional<CertificateName> name() {
+    Optional<CertificateName> name() {
         return chain.stream().findFirst().flatMap(CertificateName::of);
     }
 

@@ -482,7 +482,13 @@ final class AccessControlTest {
                         == 0)
                 .boxed()
                 .toList();
-        assertThat(admitted).hasSize(2); Calls.await(PATIENCE, "the refused join is recorded", () -> audit("calls").lines().anyMatch(line -> line.contains("/Join") && line.contains("FAILED_PRECONDITION")));
+        assertThat(admitted).hasSize(2);
+        Calls.await(
+                PATIENCE,
+                "the refused join is recorded",
+                () -> audit("calls")
+                        .lines()
+                        .anyMatch(line -> line.contains("/Join") && line.contains("FAILED_PRECONDITION")));
         assertThat(manage("token list -o json")).contains(credentials.serial("j" + admitted.getFirst()));
         assertThat(run(0, "security whoami --certs ~/j" + admitted.getFirst()).out())
                 .contains("node j");

@@ -101,7 +101,8 @@ final class SecuredClusterTest {
                     PATIENCE,
                     "n3 takes writes",
                     () -> Run.of(files.words("put k v -c all" + asNode)).exitCode() == 0);
-            files.run(2, "cert revoke " + files.serial("n3") + asNode); files.run(0, "cert revoke --force " + files.serial("n3") + asNode);
+            files.run(2, "cert revoke " + files.serial("n3") + asNode);
+            files.run(0, "cert revoke --force " + files.serial("n3") + asNode);
             Calls.await(
                     PATIENCE,
                     "n3 gets no writes",

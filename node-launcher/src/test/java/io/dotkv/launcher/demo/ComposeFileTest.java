@@ -33,7 +33,8 @@ class ComposeFileTest {
             .toList();
 
     /** These follow from where the node runs; each has an assertion of its own. */
-    private static final List<String> OF_THE_PLACE = List.of("LISTEN", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
+    private static final List<String> OF_THE_PLACE =
+            List.of("LISTEN", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
 
     @Test
     void thereIsAContainerForEachNodeOfTheDemo() throws IOException {

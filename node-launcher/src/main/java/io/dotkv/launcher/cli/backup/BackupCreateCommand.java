@@ -1,6 +1,5 @@
 package io.dotkv.launcher.cli.backup;
 
-import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.launcher.backup.BackupClient;
 import io.dotkv.launcher.backup.BackupStore;
 import io.dotkv.launcher.backup.BackupWriter;
@@ -10,6 +9,7 @@ import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.client.CallFailed;
+import io.dotkv.launcher.client.RetryDecision;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,7 +70,9 @@ final class BackupCreateCommand extends ConsoleCommand {
             BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
             backup = isTar ? writer.toTar(path) : writer.toFolder(path);
         } catch (CallFailed failure) {
-            if (failure.verdict() != RetryDecision.REFUSED) { console.say("the backup is incomplete. The same command with --resume continues it."); }
+            if (failure.verdict() != RetryDecision.REFUSED) {
+                console.say("the backup is incomplete. The same command with --resume continues it.");
+            }
             throw failure;
         }
         BackupTable.print(console, output.form(), List.of(backup));

@@ -51,7 +51,11 @@ public final class CredentialOptions {
         } catch (IOException e) {
             throw new UsageException("--token-file: " + e.getMessage());
         }
-        refuse(tokenFile != null && token.isEmpty(), "the token file " + tokenFile + " is empty"); refuse(!token.matches("[!-~]*"), Objects.requireNonNullElse(tokenFile, "DOTKV_TOKEN") + " has no token, which is one word of ASCII characters");
+        refuse(tokenFile != null && token.isEmpty(), "the token file " + tokenFile + " is empty");
+        refuse(
+                !token.matches("[!-~]*"),
+                Objects.requireNonNullElse(tokenFile, "DOTKV_TOKEN")
+                        + " has no token, which is one word of ASCII characters");
         return token;
     }
 

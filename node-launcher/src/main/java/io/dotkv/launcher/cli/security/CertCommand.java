@@ -234,7 +234,8 @@ public final class CertCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "SERIAL", description = "The serial number that dotkv cert show prints.")
         private String serial = "";
 
-@Option(names = "--force", description = "Also if a member uses it, which is then cut off.") private boolean force;
+        @Option(names = "--force", description = "Also if a member uses it, which is then cut off.")
+        private boolean force;
 
         RevokeCertificateCommand(Console console) {
             super(console);
@@ -242,8 +243,15 @@ public final class CertCommand implements Runnable {
 
         @Override
         void run(Client client) throws CallFailed {
-            List<String> users = force ? List.of() : SecurityReport.of(client).using(serial); refuse(!users.isEmpty(), String.join(", ", users) + " uses this certificate, and would be cut off. Renew it first, or add --force");
-update(client, "Certificates with this serial number are refused from now on.", Change.newBuilder().setRevokeCertificate(serial));
+            List<String> users = force ? List.of() : SecurityReport.of(client).using(serial);
+            refuse(
+                    !users.isEmpty(),
+                    String.join(", ", users)
+                            + " uses this certificate, and would be cut off. Renew it first, or add --force");
+            update(
+                    client,
+                    "Certificates with this serial number are refused from now on.",
+                    Change.newBuilder().setRevokeCertificate(serial));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.cli.security;
 
-import io.dotkv.launcher.client.RetryDecision;
 import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Timestamp;
@@ -16,6 +15,7 @@ import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.ClusterSurvey;
+import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.launcher.policy.Secrets;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
@@ -100,13 +100,21 @@ abstract class PolicyCommand extends ConsoleCommand {
     }
 
     private UpdatePolicyResponse send(Client client, Stream<Change.Builder> changes) throws CallFailed {
-        try { UpdatePolicyResponse response = client.writeUntilKnown(
-                SecurityServiceGrpc.getUpdatePolicyMethod(),
-                UpdatePolicyRequest.newBuilder()
-                        .addAllChanges(changes.map(Change.Builder::build).toList())
-                        .build());
-        awaitSpread(client, response.getRevision());
-        return response; } catch (CallFailed failure) { if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) { console.say("The change needs a majority of the cluster register, and may still take effect. See dotkv cluster status, and repeat the command."); } throw failure; }
+        try {
+            UpdatePolicyResponse response = client.writeUntilKnown(
+                    SecurityServiceGrpc.getUpdatePolicyMethod(),
+                    UpdatePolicyRequest.newBuilder()
+                            .addAllChanges(changes.map(Change.Builder::build).toList())
+                            .build());
+            awaitSpread(client, response.getRevision());
+            return response;
+        } catch (CallFailed failure) {
+            if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
+                console.say(
+                        "The change needs a majority of the cluster register, and may still take effect. See dotkv cluster status, and repeat the command.");
+            }
+            throw failure;
+        }
     }
 
     /**

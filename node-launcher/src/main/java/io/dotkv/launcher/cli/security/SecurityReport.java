@@ -73,9 +73,13 @@ public record SecurityReport(List<String> members, Map<String, GetStatusResponse
         return where(status -> !status.hasCertificateExpiresAt());
     }
 
-    List<String> using(String serial) { String digits = serial.replace(":", "").replaceFirst("^0+", ""); return where(status -> status.hasCertificateExpiresAt() && status.getCertificateSerial().equalsIgnoreCase(digits)); }
+    List<String> using(String serial) {
+        String digits = serial.replace(":", "").replaceFirst("^0+", "");
+        return where(status -> status.hasCertificateExpiresAt()
+                && status.getCertificateSerial().equalsIgnoreCase(digits));
+    }
 
-List<String> notAt(long revision) {
+    List<String> notAt(long revision) {
         return where(status -> status.getPolicyRevision() < revision);
     }
 
