@@ -77,4 +77,13 @@ class FuzzFindingsTest {
         assertThatThrownBy(() -> BackupInputs.verify(List.of(parent, child), List.of()))
                 .hasMessageContaining("lacks the backup that it continues");
     }
+
+    @Test
+    void aTextInTheRegisterThatIsNotUtf8IsMalformed() {
+        String id = "61033199" + "a3".repeat(94);
+        byte[] input =
+                HexFormat.of().parseHex("0102016101" + id + "a3a3a3a30210aaa2029c78bb360004f4423394edb5d62b000000");
+
+        assertThatThrownBy(() -> StoredInputs.register(input)).hasMessage("a text is not UTF-8");
+    }
 }

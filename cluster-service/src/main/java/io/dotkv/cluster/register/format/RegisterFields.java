@@ -1,5 +1,6 @@
 package io.dotkv.cluster.register.format;
 
+import com.google.common.base.Utf8;
 import io.dotkv.cluster.register.paxos.AcceptorStart;
 import io.dotkv.cluster.register.paxos.Ballot;
 import io.dotkv.cluster.register.state.AcceptorId;
@@ -136,7 +137,11 @@ public final class RegisterFields {
 
     /** @param most how many bytes it may have */
     public static String readText(ByteReader reader, int most) throws MalformedException {
-        return new String(reader.readRaw(reader.readSize(most)), StandardCharsets.UTF_8);
+        byte[] bytes = reader.readRaw(reader.readSize(most));
+        if (!Utf8.isWellFormed(bytes)) {
+            throw new MalformedException("a text is not UTF-8");
+        }
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     static NodeId readNode(ByteReader reader) throws MalformedException {
