@@ -76,8 +76,8 @@ final class NodeServer {
     private final Optional<Supplier<SslContext>> tls;
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.monotonicNanos());
-    private final Heartbeat heartbeat = new Heartbeat(pauses, clock);
     private final WatchedConnections watched = new WatchedConnections(pauses, clock);
+private final Heartbeat heartbeat = new Heartbeat(pauses, clock, watched::checkAll);
     private final List<String> names;
     private final Server server;
     private volatile boolean serving;

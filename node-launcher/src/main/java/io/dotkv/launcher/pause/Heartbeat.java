@@ -3,15 +3,17 @@ package io.dotkv.launcher.pause;
 import io.dotkv.kernel.ports.Clock;
 import java.util.concurrent.locks.LockSupport;
 
-/** The heartbeat thread of {@link ProcessPauses}. It does nothing else, so only a pause of the process delays it. */
+/** The heartbeat thread of {@link ProcessPauses}. It never waits, so only a pause of the process delays it. */
 public final class Heartbeat implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    public Heartbeat(ProcessPauses pauses, Clock clock) {
+    /** @param afterPause runs on the thread, and must not block */
+public Heartbeat(ProcessPauses pauses, Clock clock, Runnable afterPause) {
         thread = Thread.ofPlatform().daemon().name("dotkv-heartbeat").start(() -> {
-            while (!closed) {
-                pauses.beat(clock.monotonicNanos());
+            long handled = 0;
+while (!closed) { long count = pauses.beat(clock.monotonicNanos());
+if (count > handled) { handled = count; afterPause.run(); }
                 LockSupport.parkNanos(ProcessPauses.BEAT_NANOS);
             }
         });

@@ -44,8 +44,13 @@ final class PausableConnection {
      * if need be.
      */
     void hold(Runnable action) {
-        long newest = pauses.look(clock.monotonicNanos());
-        held.add(new Held(newest, action));
+        held.add(new Held(pauses.look(clock.monotonicNanos()), action));
+check();
+}
+
+/** Sends a ping, unless one was sent since the last pause. */
+void check() {
+long newest = pauses.look(clock.monotonicNanos());
         if (newest > pinged) {
             pinged = newest;
             ping.accept(newest);

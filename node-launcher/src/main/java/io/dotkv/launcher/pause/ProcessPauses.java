@@ -25,9 +25,11 @@ public final class ProcessPauses {
         beatNanos = nowNanos;
     }
 
-    synchronized void beat(long nowNanos) {
+    /** Returns the number of pauses so far. */
+synchronized long beat(long nowNanos) {
         look(nowNanos);
         beatNanos = Math.max(beatNanos, nowNanos);
+return count;
     }
 
     synchronized long look(long nowNanos) {
@@ -50,8 +52,8 @@ public final class ProcessPauses {
         return seen > 0 && nowNanos - endedNanos < BACKLOG_NANOS ? seen - 1 : seen;
     }
 
-    /** How old what lay in a socket may be. */
+    /** How old what lay in a socket may be. Reading the backlog is assumed to take no longer than the pause. */
     synchronized long ageNanos(long nowNanos) {
-        return count == 0 ? 0 : lastedNanos + (nowNanos - endedNanos);
+        return count == 0 ? 0 : lastedNanos + Math.min(lastedNanos, nowNanos - endedNanos);
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.pause;
 
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.dotkv.kernel.ports.Clock;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
@@ -27,19 +28,29 @@ public final class WatchedConnections implements InternalProtocolNegotiator.Prot
 
     private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
             InternalProtocolNegotiators.serverPlaintext();
-    private final Map<SocketAddress, PausableConnection> connections = new ConcurrentHashMap<>();
+    private final Map<SocketAddress, Entry> connections = new ConcurrentHashMap<>();
     private final ProcessPauses pauses;
     private final Clock clock;
 
-    public WatchedConnections(ProcessPauses pauses, Clock clock) {
+    private record Entry(PausableConnection connection, EventExecutor loop) {}
+
+public WatchedConnections(ProcessPauses pauses, Clock clock) {
         this.pauses = pauses;
         this.clock = clock;
     }
 
     @Nullable
     PausableConnection of(SocketAddress client) {
-        return connections.get(client);
-    }
+        Entry entry = connections.get(client);
+return entry == null ? null : entry.connection;
+}
+
+/** Pings all clients after a pause. Otherwise the next message of an idle one would count as sent during it. */
+public void checkAll() {
+for (Entry entry : connections.values()) {
+if (!entry.loop.isShuttingDown()) { entry.loop.execute(entry.connection::check); }
+}
+}
 
     @Override
     public AsciiString scheme() {
@@ -74,9 +85,10 @@ public final class WatchedConnections implements InternalProtocolNegotiator.Prot
                 connection = made;
                 SocketAddress client = context.channel().remoteAddress();
                 if (client != null) {
-                    connections.put(client, made);
-                    var _ = context.channel().closeFuture().addListener(closed -> connections.remove(client, made));
-                }
+                    Entry entry = new Entry(made, context.executor());
+connections.put(client, entry);
+                    var _ = context.channel().closeFuture().addListener(closed -> connections.remove(client, entry)); }
+context.executor().execute(made::check);
             }
             super.onSettingsRead(context, settings);
         }

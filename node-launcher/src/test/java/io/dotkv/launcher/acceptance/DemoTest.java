@@ -44,7 +44,8 @@ final class DemoTest {
                 #!/usr/bin/env bash
                 export CLASSPATH='%s'
                 exec '%s/bin/java' --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx256m \
-                -XX:+UseSerialGC -Dlogback.configurationFile=logback.xml -Djava.io.tmpdir='%s' -Ddotkv.home='%s' -Ddotkv.self='%s' \
+                -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+                -Dlogback.configurationFile=logback.xml -Djava.io.tmpdir='%s' -Ddotkv.home='%s' -Ddotkv.self='%s' \
                 io.dotkv.launcher.Dotkv "$@"
                 """.formatted(
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
@@ -114,10 +115,12 @@ final class DemoTest {
         Until.isTrue(SOON, what, () -> processes.stream().noneMatch(ProcessHandle::isAlive));
     }
 
-    private int run(String... arguments) throws IOException, InterruptedException {
+    /** Runs a command, which must succeed. */
+private void run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(List.of(arguments));
-        return start(command, folder.resolve("commands.out")).waitFor();
+        Path output = folder.resolve("commands.out");
+assertThat(start(command, output).waitFor()).as(() -> Program.tail(output)).isZero();
     }
 
     private String endpoint(int number) {
@@ -127,7 +130,7 @@ final class DemoTest {
     @Test
     void aNodeIsKilledStartedAgainByThePrintedCommandAndStoppedWithTheRest() throws Exception {
         Process demo = startDemo("--data", folder.resolve("data").toString());
-        assertThat(run("put", "k", "v", "--endpoint", endpoint(1))).isZero();
+        run("put", "k", "v", "--endpoint", endpoint(1));
         String kill = lines().stream()
                 .filter(line -> line.contains("kill -9 "))
                 .findFirst()
@@ -136,13 +139,13 @@ final class DemoTest {
         ProcessHandle.of(victim).orElseThrow().destroyForcibly();
         Until.isTrue(
                 SOON, "the end of n2 is reported", () -> hasSaid("n2 (process " + victim + ") was ended by signal 9"));
-        assertThat(run("get", "k", "--endpoint", endpoint(3))).isZero();
+        run("get", "k", "--endpoint", endpoint(3));
 
         String restart = lines().getLast().strip();
         assertThat(restart).startsWith(script.toString());
         Process again = start(Arrays.asList(restart.split(" ", -1)), folder.resolve("n2-again.log"));
         Until.isTrue(SOON, "the return of n2 is reported", () -> hasSaid("n2 serves again."));
-        assertThat(run("cluster", "status", "--endpoint", endpoint(2))).isZero();
+        run("cluster", "status", "--endpoint", endpoint(2));
 
         List<ProcessHandle> nodes = new ArrayList<>(demo.descendants().toList());
         assertThat(nodes).hasSize(2);
@@ -191,7 +194,7 @@ final class DemoTest {
     @Test
     void aClusterIsComparedWithTheFloor() throws Exception {
         startDemo();
-        assertThat(run(
+        run(
                         "bench",
                         "--endpoint",
                         endpoint(1) + "," + endpoint(2) + "," + endpoint(3),
@@ -207,8 +210,7 @@ final class DemoTest {
                         "--in-flight",
                         "16",
                         "--output",
-                        "json"))
-                .isZero();
+                        "json");
         assertThat(Files.readString(folder.resolve("commands.out")))
                 .contains("\"failures\":0", "\"ratioToFloor\":", "\"nodesCpuMicrosPerOperation\":");
     }

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.acceptance;
 
+import io.dotkv.proto.replication.v1.PipelineRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -125,4 +126,22 @@ final class StoppedNodeTest {
                     .isEqualTo("n1");
         }
     }
+
+@Test
+void aPipelineThatWasIdleDuringAPauseGetsItsFullTimeoutsLater() throws Exception {
+RunningNode node = cluster.node(1);
+var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel()).withDeadlineAfter(1, TimeUnit.MINUTES).pipeline();
+PipelineRequest.Builder put = PipelineRequest.newBuilder().setPut(PutRequest.newBuilder().setKey("idle").setValue("v").setConsistency(Consistency.ONE));
+pipeline.write(put.setId(1).build());
+assertThat(pipeline.read().getFailure().getMessage()).isEmpty();
+
+node.pause();
+Until.pause(Duration.ofSeconds(2));
+node.resume();
+Until.pause(Duration.ofSeconds(3));
+
+pipeline.write(put.setId(2).setTimeoutMillis(3_500).build());
+assertThat(pipeline.read().getFailure().getMessage()).isEmpty();
+pipeline.halfClose();
+}
 }

@@ -39,7 +39,13 @@ class ProcessPausesTest {
         assertThat(pauses.forgottenBy(nanos(11_000))).isEqualTo(1);
     }
 
-    private static long nanos(long millis) {
+    @Test
+void aShortPauseDoesNotMakeLaterMessagesOld() {
+pauses.beat(nanos(400));
+assertThat(pauses.ageNanos(nanos(5_000))).isEqualTo(nanos(800));
+}
+
+private static long nanos(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }
