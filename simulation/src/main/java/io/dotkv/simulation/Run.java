@@ -49,13 +49,17 @@ public final class Run {
             case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),
-                        new FeedConsumer(clientPorts(), FeedFilter.Mode.STATES),
-                        new FeedConsumer(clientPorts(), FeedFilter.Mode.EVENTS),
-                        new FeedConsumer(clientPorts(), FeedFilter.Mode.CAUSAL_EVENTS));
+                        consumer(FeedFilter.Mode.STATES),
+                        consumer(FeedFilter.Mode.EVENTS),
+                        consumer(FeedFilter.Mode.CAUSAL_EVENTS));
         };
     }
 
-    private ClientPorts clientPorts() {
+    private FeedConsumer consumer(FeedFilter.Mode mode) {
+return new FeedConsumer(clientPorts(), mode, shape.storage().replicas().history().partitionBytes() > 0);
+}
+
+private ClientPorts clientPorts() {
         return new ClientPorts(
                 world,
                 clients.getFirst().endpoint(),

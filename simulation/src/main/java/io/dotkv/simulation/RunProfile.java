@@ -54,8 +54,7 @@ public record RunProfile(
         LayoutChanges layout) {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
-    private static final Retention EVERYTHING =
-            new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, Duration.ofDays(7).toMillis())));
+    
 
     static RunProfile draw(RandomSource random, RunOptions options) {
         int nodes = options.nodes().orElse(3 + random.nextInt(5));
@@ -191,12 +190,16 @@ public record RunProfile(
                         limits,
                         logRetention,
                         logRetention < 40 ? 1 : 64 << 10,
-                        options.workload() == RunOptions.Workload.FEEDS ? EVERYTHING : Retention.NONE),
+                        options.workload() == RunOptions.Workload.FEEDS ? history(shards == 3 ? 2_000 : 0) : Retention.NONE),
                 Duration.ofSeconds(1),
                 1 << 20);
     }
 
-    private static ReplicationSettings replication(RandomSource random) {
+    private static Retention history(long partitionBytes) {
+return new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, Duration.ofDays(7).toMillis())), partitionBytes);
+}
+
+private static ReplicationSettings replication(RandomSource random) {
         ReplicationSettings defaults = ReplicationSettings.DEFAULTS;
         long pullNanos = between(random, 1_000, 10_000) * MILLI;
         ReplicationSettings.Pulls pulls = new ReplicationSettings.Pulls(
@@ -225,6 +228,6 @@ public record RunProfile(
                 + storage.replicas().logRetention() + ", " + weather
                 + ", clocks " + maxDriftPpm + " ppm off at most, faults for " + faultNanos / SECOND + " s "
                 + (calmStart ? "once formed" : "from the start") + ": " + faults
-                + (members.isNone() ? "" : ", and " + members) + ", " + layout;
+                + (members.isNone() ? "" : ", and " + members) + ", " + layout + (storage.replicas().history().partitionBytes() > 0 ? ", a history of limited size" : "");
     }
 }

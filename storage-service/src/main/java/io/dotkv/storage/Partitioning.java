@@ -26,7 +26,7 @@ public record Partitioning(int partitions) {
         if (partitions == 1) {
             return new PartitionId(0);
         }
-        if (HistoryRecord.isRecord(key)) {
+        if (HistoryRecord.isOfHistory(key)) {
             return new PartitionId(HistoryRecord.partitionOf(key) % partitions);
         }
         long hash = HASH.hashBytes(key.bytes().array()).asLong();

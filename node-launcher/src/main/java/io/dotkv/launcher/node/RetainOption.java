@@ -21,7 +21,11 @@ public final class RetainOption {
                     + "A TIME alone is for all keys. Use the same on all nodes. Default: no history.")
     private List<String> rules = new ArrayList<>();
 
-    Retention retention() {
+    @Option(names = "--retain-mib", paramLabel = "MIB", description = "Keep only about so much of the newest history in each partition, of all prefixes together. " + "Use the same on all nodes. Default: 0, no limit.")
+private int mib;
+
+Retention retention() {
+if (mib < 0 || (mib > 0 && rules.isEmpty())) { throw new UsageException("--retain-mib takes 0 or more, and requires --retain"); }
         SortedMap<Bytes, Long> millis = new TreeMap<>();
         for (String rule : rules) {
             int split = rule.lastIndexOf('=');
@@ -35,6 +39,6 @@ public final class RetainOption {
                 throw new UsageException("--retain: " + e.getMessage());
             }
         }
-        return new Retention(millis);
+        return new Retention(millis, (long) mib << 20);
     }
 }

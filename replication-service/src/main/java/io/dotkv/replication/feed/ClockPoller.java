@@ -1,5 +1,6 @@
 package io.dotkv.replication.feed;
 
+import java.util.TreeMap;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
@@ -45,7 +46,8 @@ final class ClockPoller {
     private final Map<ReplicaClient, Set<PartitionId>> plan = new LinkedHashMap<>();
     private final Set<ReplicaClient> resting = new LinkedHashSet<>();
     private final List<Runnable> waiting = new ArrayList<>();
-    private long changes;
+    private Map<PartitionId, Source> earlier = Map.of();
+private long changes;
     private long plannedNanos;
     private boolean isTicking;
 
@@ -99,9 +101,7 @@ final class ClockPoller {
 
     private void tick() {
         isTicking = !wanted.isEmpty();
-        if (!isTicking || port.clock().monotonicNanos() - plannedNanos >= PLAN_NANOS) {
-            plan();
-        }
+        if (!isTicking || port.clock().monotonicNanos() - plannedNanos >= PLAN_NANOS) { plan(); closeGaps(); }
         plan.forEach((replica, partitions) -> {
             if (resting.add(replica)) {
                 ReplicaClient.onEnd(
@@ -114,7 +114,21 @@ final class ClockPoller {
         }
     }
 
-    private void plan() {
+    /**
+ * Prompts the replicas with a lasting gap to pull. Events behind a gap are not delivered, and those that a replica makes
+ * by itself, as for an expiry, are not pushed to the others.
+ */
+private void closeGaps() {
+Set<ReplicaClient> behind = new LinkedHashSet<>();
+earlier.forEach((partition, before) -> {
+Source now = sources.get(partition);
+if (now != null && !now.clock.base().containsAll(before.clock)) { behind.add(now.replica); }
+});
+behind.forEach(port.onUnconfirmed());
+earlier = new TreeMap<>(sources);
+}
+
+private void plan() {
         Topology topology = Objects.requireNonNull(port.topology().get());
         plannedNanos = port.clock().monotonicNanos();
         avoidedUntil.values().removeIf(until -> until - plannedNanos <= 0);

@@ -43,8 +43,9 @@ public record HistoryRecord(KeyChange change, DotSet past) {
         return new Key(prefix(partition).concat(Bytes.wrap(dot.array())));
     }
 
-    public static boolean isRecord(Key key) {
-        return key.bytes().length() == PREFIX.length() + 2 + DOT_BYTES
+    /** Whether it is the key of a record or of a {@link HistoryWatermark}. */
+public static boolean isOfHistory(Key key) { int dotBytes = key.bytes().length() - PREFIX.length() - 2;
+return (dotBytes == 0 || dotBytes == DOT_BYTES)
                 && key.bytes().startsWith(PREFIX);
     }
 

@@ -6,10 +6,15 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** How long the history of keys is kept: milliseconds by prefix. The longest prefix of a key counts. */
-public record Retention(SortedMap<Bytes, Long> millis) {
+/**
+ * How much history is kept.
+ *
+ * @param millis for how long, by prefix. The longest prefix of a key counts
+ * @param partitionBytes the oldest records of a partition are dropped when the newer ones have this size; 0 for never
+ */
+public record Retention(SortedMap<Bytes, Long> millis, long partitionBytes) {
     /** No key has a history. */
-    public static final Retention NONE = new Retention(Collections.emptySortedMap());
+    public static final Retention NONE = new Retention(Collections.emptySortedMap(), 0);
 
     /** For how many milliseconds the writes of a key are kept; 0 if they are not. */
     public long of(Key key) {

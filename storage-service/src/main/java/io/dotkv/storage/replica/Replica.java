@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -101,7 +102,8 @@ public final class Replica {
         this.history = new HistoryWriter(partition, rows, settings.history());
         this.expiry = new ExpirySweep(rows, history, engine, store.keys());
         this.proposer = new GroupProposer(rows);
-        this.maintenance = new ReplicaMaintenance(rows, retirement, log, catchUp, expiry);
+        HistorySweep excess = new HistorySweep(store, engine, rows, settings.history().partitionBytes());
+this.maintenance = new ReplicaMaintenance(rows, retirement, log, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess));
         this.readers = new ReadView(engine, store, present());
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Retirements;
@@ -27,7 +28,7 @@ public final class ReplicaMaintenance {
     private final ActorRetirement retirement;
     private final EventLog log;
     private final CatchUp catchUp;
-    private final ExpirySweep expiry;
+    private final Sweeps sweeps;
     private final PeerProgress peers = new PeerProgress();
     private final DuplicateWrites duplicates;
     private DotSet lastClock = DotSet.EMPTY;
@@ -40,13 +41,15 @@ public final class ReplicaMaintenance {
     /** What the cluster has agreed on about retired actors, and who writes here, once that is known. */
     private record Agreed(Retirements retirements, @Nullable Actor own) {}
 
-    ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp, ExpirySweep expiry) {
-        this.expiry = expiry;
+    /** What removes data that is too old, and history that is too large. */
+record Sweeps(ExpirySweep expiry, HistorySweep history) {}
+
+ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp, Sweeps sweeps) { this.sweeps = sweeps;
         this.rows = rows;
         this.retirement = retirement;
         this.log = log;
         this.catchUp = catchUp;
-        this.duplicates = new DuplicateWrites(rows, peers, expiry.history());
+        this.duplicates = new DuplicateWrites(rows, peers, sweeps.expiry.history());
     }
 
     /**
@@ -138,12 +141,12 @@ public final class ReplicaMaintenance {
         log.checkpoint();
     }
 
-    /** Stages the removal of expired values, for up to so many rows. Returns how many it looked at. */
+    /** Stages the removal of expired values and excess history, for about so many rows. Returns how many it looked at. */
     public int expire(long wallMillis, int limit) {
         Actor own = agreed.own();
-        return own != null && catchUp.isVoting() && !isRetired(own)
-                ? expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit)
-                : 0;
+        if (own == null || !catchUp.isVoting() || isRetired(own)) { return 0; }
+int spent = rows.staging().isEmpty() ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit) : 0;
+return spent + sweeps.expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit);
     }
 
     /** A consumer reads the log. Any thread. */

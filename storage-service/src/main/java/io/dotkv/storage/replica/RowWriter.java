@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread.
  */
-final class RowWriter implements PullTaker.Applier {
+final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private final Engine engine;
     private final PartitionStore store;
     private final EventLog log;
@@ -69,7 +70,8 @@ final class RowWriter implements PullTaker.Applier {
     }
 
     /** The clock as of the last staged change. */
-    DotSet clock() {
+    @Override
+public DotSet clock() {
         return log.clock();
     }
 
@@ -113,7 +115,8 @@ final class RowWriter implements PullTaker.Applier {
     }
 
     /** The next dot of an actor of this process. */
-    Dot next(Actor own) {
+    @Override
+public Dot next(Actor own) {
         return new Dot(own, lastIssued(own) + 1);
     }
 
@@ -213,7 +216,8 @@ final class RowWriter implements PullTaker.Applier {
      * Writes a row anew with these leaves alone, as an event that covers all that the row covers. It carries the whole
      * row: what it takes away must not reach a replica without what has superseded it.
      */
-    void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
+    @Override
+public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
         Dot dot = next(own);
         join(new Delta(key, leaves, row.fill(clock()).context().with(dot), List.of(dot)), row);
     }

@@ -1,5 +1,7 @@
 package io.dotkv.storage.replica.watch;
 
+import io.dotkv.storage.replica.history.HistoryReader;
+import io.dotkv.storage.replica.history.FeedBudget;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.Outcome;
@@ -38,7 +40,8 @@ public final class FeedReads {
                 continue;
             }
             boolean isStates = filter.mode() == FeedFilter.Mode.STATES;
-            if (!isStates && replica.settings().history().shortest(filter) == 0) {
+            long keepMillis = replica.settings().history().shortest(filter);
+if (!isStates && keepMillis == 0) {
                 return Outcome.refused(new Refusal(
                         Refusal.Reason.CHANGE_IMPOSSIBLE,
                         0,
@@ -47,7 +50,7 @@ public final class FeedReads {
             try {
                 FeedPage page = isStates
                         ? new StateReader(replica, engine, filter, budget).read(each.getValue())
-                        : new HistoryReader(replica, engine, filter, budget).read(each.getValue(), wallMillis);
+                        : new HistoryReader(replica.partition(), replica.reading().clock(), engine, filter, budget).read(each.getValue(), wallMillis, keepMillis);
                 if (!replica.knowsNothing()) {
                     pages.add(page);
                 }

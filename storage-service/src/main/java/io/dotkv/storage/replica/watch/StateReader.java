@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.watch;
 
+import io.dotkv.storage.replica.history.FeedBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;

@@ -1,5 +1,7 @@
-package io.dotkv.storage.replica.watch;
+package io.dotkv.storage.replica.history;
 
+import io.dotkv.storage.feed.HistoryWatermark;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -14,7 +16,7 @@ import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.feed.HistoryRecord;
 import io.dotkv.storage.feed.KeyChange;
-import io.dotkv.storage.replica.Replica;
+
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
@@ -28,8 +30,8 @@ import java.util.Optional;
  * Reads one page of the event stream. It merges the records of all writers by time. Of each writer it reads only as far
  * as the replica has its events without a gap.
  */
-final class HistoryReader {
-    private final Replica replica;
+public final class HistoryReader {
+    private final PartitionId partition;
     private final View view;
     private final PartitionStore store;
     private final FeedFilter filter;
@@ -41,28 +43,36 @@ final class HistoryReader {
     /** The next record of a writer. */
     private record Head(Dot dot, HistoryRecord record) {}
 
-    HistoryReader(Replica replica, View view, FeedFilter filter, FeedBudget budget) {
-        this.replica = replica;
+    /** @param clock events that the view has */
+public HistoryReader(PartitionId partition, DotSet clock, View view, FeedFilter filter, FeedBudget budget) {
+        this.partition = partition;
         this.view = view;
-        this.store = new PartitionStore(replica.partition());
+        this.store = new PartitionStore(partition);
         this.filter = filter;
         this.budget = budget;
-        DotSet clock = replica.reading().clock();
         this.base = clock.base();
         this.hasGaps = !base.equals(clock);
     }
 
-    /** Called once. */
-    FeedPage read(FeedPosition from, long wallMillis) throws DamagedRowException, MalformedException {
-        long keptMillis = wallMillis - replica.settings().history().shortest(filter);
+    /** Called once. Records are kept for {@code keepMillis} at most. */
+public FeedPage read(FeedPosition from, long wallMillis, long keepMillis) throws DamagedRowException, MalformedException {
+        long keptMillis = wallMillis - keepMillis;
         boolean isResync = from.currentMillis() != 0
                 && !from.seen().containsAll(base)
                 && from.currentMillis() < keptMillis - ExpiryIndex.GRACE_MILLIS / 2;
         long currentMillis = Math.max(from.currentMillis(), keptMillis);
         List<KeyChange> changes = new ArrayList<>();
         DotSet seen = from.seen();
-        try (Cursor records = store.rows(view, Bytes.EMPTY, HistoryRecord.prefix(replica.partition()))) {
-            findHeads(records, seen);
+        try (Cursor records = store.rows(view, Bytes.EMPTY, HistoryRecord.prefix(partition))) {
+            boolean found = records.next();
+Key watermark = HistoryWatermark.key(partition);
+if (found && EngineKeys.keyOf(records.key()).equals(watermark)) {
+DotSet dropped = HistoryWatermark.of(PartitionStore.decode(watermark, records.value()));
+isResync |= !from.equals(FeedPosition.BEGINNING) && !seen.containsAll(dropped);
+seen = seen.union(dropped);
+found = records.next();
+}
+if (found) { findHeads(records, seen); }
             for (Optional<Head> next = next(); next.isPresent() && !budget.isSpent(); next = next()) {
                 Dot dot = next.get().dot;
                 KeyChange change = next.get().record.change();
@@ -81,12 +91,12 @@ final class HistoryReader {
                 .orElse(hasGaps ? 0 : wallMillis);
         FeedPosition position =
                 FeedPosition.after(heads.isEmpty() ? seen.union(base) : seen, Math.max(currentMillis, oldestMillis));
-        return new FeedPage(replica.partition(), isResync, changes, position);
+        return new FeedPage(partition, isResync, changes, position);
     }
 
     private void findHeads(Cursor records, DotSet seen) throws DamagedRowException, MalformedException {
-        boolean found = records.next();
-        while (found) {
+        boolean found = true;
+while (found) {
             Actor actor = HistoryRecord.dotOf(EngineKeys.keyOf(records.key())).actor();
             if (seen.floorOf(actor.node()) <= actor.boot()) {
                 addHead(records, actor, seen.highest(actor));
@@ -111,7 +121,7 @@ final class HistoryReader {
     }
 
     private byte[] place(Actor actor, long counter) {
-        return store.keys().row(HistoryRecord.key(replica.partition(), actor, counter));
+        return store.keys().row(HistoryRecord.key(partition, actor, counter));
     }
 
     private Optional<Head> next() {
