@@ -411,7 +411,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${jvm.flags} -ea -Xmx${test.heap}</argLine>
+          <!-- The collector and the inlining of the start script. -->
+          <argLine>${jvm.flags} -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -ea -Xmx${test.heap}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
         </configuration>
