@@ -56,10 +56,11 @@ public final class Run {
     }
 
     private FeedConsumer consumer(FeedFilter.Mode mode) {
-return new FeedConsumer(clientPorts(), mode, shape.storage().replicas().history().partitionBytes() > 0);
-}
+        return new FeedConsumer(
+                clientPorts(), mode, shape.storage().replicas().history().partitionBytes() > 0);
+    }
 
-private ClientPorts clientPorts() {
+    private ClientPorts clientPorts() {
         return new ClientPorts(
                 world,
                 clients.getFirst().endpoint(),

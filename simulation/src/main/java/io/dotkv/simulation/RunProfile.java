@@ -54,7 +54,6 @@ public record RunProfile(
         LayoutChanges layout) {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
-    
 
     static RunProfile draw(RandomSource random, RunOptions options) {
         int nodes = options.nodes().orElse(3 + random.nextInt(5));
@@ -190,16 +189,19 @@ public record RunProfile(
                         limits,
                         logRetention,
                         logRetention < 40 ? 1 : 64 << 10,
-                        options.workload() == RunOptions.Workload.FEEDS ? history(shards == 3 ? 2_000 : 0) : Retention.NONE),
+                        options.workload() == RunOptions.Workload.FEEDS
+                                ? history(shards == 3 ? 2_000 : 0)
+                                : Retention.NONE),
                 Duration.ofSeconds(1),
                 1 << 20);
     }
 
     private static Retention history(long partitionBytes) {
-return new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, Duration.ofDays(7).toMillis())), partitionBytes);
-}
+        return new Retention(
+                new TreeMap<>(Map.of(Bytes.EMPTY, Duration.ofDays(7).toMillis())), partitionBytes);
+    }
 
-private static ReplicationSettings replication(RandomSource random) {
+    private static ReplicationSettings replication(RandomSource random) {
         ReplicationSettings defaults = ReplicationSettings.DEFAULTS;
         long pullNanos = between(random, 1_000, 10_000) * MILLI;
         ReplicationSettings.Pulls pulls = new ReplicationSettings.Pulls(
@@ -228,6 +230,7 @@ private static ReplicationSettings replication(RandomSource random) {
                 + storage.replicas().logRetention() + ", " + weather
                 + ", clocks " + maxDriftPpm + " ppm off at most, faults for " + faultNanos / SECOND + " s "
                 + (calmStart ? "once formed" : "from the start") + ": " + faults
-                + (members.isNone() ? "" : ", and " + members) + ", " + layout + (storage.replicas().history().partitionBytes() > 0 ? ", a history of limited size" : "");
+                + (members.isNone() ? "" : ", and " + members) + ", " + layout
+                + (storage.replicas().history().partitionBytes() > 0 ? ", a history of limited size" : "");
     }
 }

@@ -77,7 +77,7 @@ final class NodeServer {
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.monotonicNanos());
     private final WatchedConnections watched = new WatchedConnections(pauses, clock);
-private final Heartbeat heartbeat = new Heartbeat(pauses, clock, watched::checkAll);
+    private final Heartbeat heartbeat = new Heartbeat(pauses, clock, watched::checkAll);
     private final List<String> names;
     private final Server server;
     private volatile boolean serving;

@@ -87,7 +87,7 @@ record NodeSettings(
         shared.put("compression", storage.compression().name().toLowerCase(Locale.ROOT));
         shared.put("max-siblings", Integer.toString(storage.maxSiblings()));
         shared.put("retain", storage.retention().millis().toString());
-shared.put("retain-mib", Long.toString(storage.retention().partitionBytes() >> 20));
+        shared.put("retain-mib", Long.toString(storage.retention().partitionBytes() >> 20));
         if (runs(Service.REPLICATION)) {
             shared.put(
                     "layout",

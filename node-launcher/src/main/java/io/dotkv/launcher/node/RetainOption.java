@@ -21,11 +21,17 @@ public final class RetainOption {
                     + "A TIME alone is for all keys. Use the same on all nodes. Default: no history.")
     private List<String> rules = new ArrayList<>();
 
-    @Option(names = "--retain-mib", paramLabel = "MIB", description = "Keep only about so much of the newest history in each partition, of all prefixes together. " + "Use the same on all nodes. Default: 0, no limit.")
-private int mib;
+    @Option(
+            names = "--retain-mib",
+            paramLabel = "MIB",
+            description = "Keep only about so much of the newest history in each partition, of all prefixes together. "
+                    + "Use the same on all nodes. Default: 0, no limit.")
+    private int mib;
 
-Retention retention() {
-if (mib < 0 || (mib > 0 && rules.isEmpty())) { throw new UsageException("--retain-mib takes 0 or more, and requires --retain"); }
+    Retention retention() {
+        if (mib < 0 || (mib > 0 && rules.isEmpty())) {
+            throw new UsageException("--retain-mib takes 0 or more, and requires --retain");
+        }
         SortedMap<Bytes, Long> millis = new TreeMap<>();
         for (String rule : rules) {
             int split = rule.lastIndexOf('=');

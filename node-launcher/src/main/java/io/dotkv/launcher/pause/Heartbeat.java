@@ -9,11 +9,15 @@ public final class Heartbeat implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param afterPause runs on the thread, and must not block */
-public Heartbeat(ProcessPauses pauses, Clock clock, Runnable afterPause) {
+    public Heartbeat(ProcessPauses pauses, Clock clock, Runnable afterPause) {
         thread = Thread.ofPlatform().daemon().name("dotkv-heartbeat").start(() -> {
             long handled = 0;
-while (!closed) { long count = pauses.beat(clock.monotonicNanos());
-if (count > handled) { handled = count; afterPause.run(); }
+            while (!closed) {
+                long count = pauses.beat(clock.monotonicNanos());
+                if (count > handled) {
+                    handled = count;
+                    afterPause.run();
+                }
                 LockSupport.parkNanos(ProcessPauses.BEAT_NANOS);
             }
         });

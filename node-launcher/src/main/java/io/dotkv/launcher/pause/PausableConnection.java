@@ -45,12 +45,12 @@ final class PausableConnection {
      */
     void hold(Runnable action) {
         held.add(new Held(pauses.look(clock.monotonicNanos()), action));
-check();
-}
+        check();
+    }
 
-/** Sends a ping, unless one was sent since the last pause. */
-void check() {
-long newest = pauses.look(clock.monotonicNanos());
+    /** Sends a ping, unless one was sent since the last pause. */
+    void check() {
+        long newest = pauses.look(clock.monotonicNanos());
         if (newest > pinged) {
             pinged = newest;
             ping.accept(newest);

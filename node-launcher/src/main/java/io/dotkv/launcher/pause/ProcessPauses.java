@@ -26,10 +26,10 @@ public final class ProcessPauses {
     }
 
     /** Returns the number of pauses so far. */
-synchronized long beat(long nowNanos) {
+    synchronized long beat(long nowNanos) {
         look(nowNanos);
         beatNanos = Math.max(beatNanos, nowNanos);
-return count;
+        return count;
     }
 
     synchronized long look(long nowNanos) {

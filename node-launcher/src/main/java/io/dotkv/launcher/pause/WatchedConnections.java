@@ -1,6 +1,5 @@
 package io.dotkv.launcher.pause;
 
-import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.dotkv.kernel.ports.Clock;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
@@ -12,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +34,7 @@ public final class WatchedConnections implements InternalProtocolNegotiator.Prot
 
     private record Entry(PausableConnection connection, EventExecutor loop) {}
 
-public WatchedConnections(ProcessPauses pauses, Clock clock) {
+    public WatchedConnections(ProcessPauses pauses, Clock clock) {
         this.pauses = pauses;
         this.clock = clock;
     }
@@ -42,15 +42,17 @@ public WatchedConnections(ProcessPauses pauses, Clock clock) {
     @Nullable
     PausableConnection of(SocketAddress client) {
         Entry entry = connections.get(client);
-return entry == null ? null : entry.connection;
-}
+        return entry == null ? null : entry.connection;
+    }
 
-/** Pings all clients after a pause. Otherwise the next message of an idle one would count as sent during it. */
-public void checkAll() {
-for (Entry entry : connections.values()) {
-if (!entry.loop.isShuttingDown()) { entry.loop.execute(entry.connection::check); }
-}
-}
+    /** Pings all clients after a pause. Otherwise the next message of an idle one would count as sent during it. */
+    public void checkAll() {
+        for (Entry entry : connections.values()) {
+            if (!entry.loop.isShuttingDown()) {
+                entry.loop.execute(entry.connection::check);
+            }
+        }
+    }
 
     @Override
     public AsciiString scheme() {
@@ -86,9 +88,10 @@ if (!entry.loop.isShuttingDown()) { entry.loop.execute(entry.connection::check);
                 SocketAddress client = context.channel().remoteAddress();
                 if (client != null) {
                     Entry entry = new Entry(made, context.executor());
-connections.put(client, entry);
-                    var _ = context.channel().closeFuture().addListener(closed -> connections.remove(client, entry)); }
-context.executor().execute(made::check);
+                    connections.put(client, entry);
+                    var _ = context.channel().closeFuture().addListener(closed -> connections.remove(client, entry));
+                }
+                context.executor().execute(made::check);
             }
             super.onSettingsRead(context, settings);
         }

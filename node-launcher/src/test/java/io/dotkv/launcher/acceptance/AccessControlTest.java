@@ -33,6 +33,7 @@ import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.GetRequest;
+import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -44,6 +45,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
@@ -58,13 +60,16 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Date;
 import java.util.EnumSet;
@@ -76,17 +81,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What each kind of caller may do at one real node with certificates. */
@@ -433,6 +446,73 @@ final class AccessControlTest {
         Channel brief = withToken(manage("token create gone --ttl 1s"));
         Calls.await(PATIENCE, "it expires", () -> whoAmI(brief) == Status.Code.UNAUTHENTICATED);
         assertThat(run(6, "user delete admin --certs ~/n1").err()).contains("no admin");
+    }
+
+    @Test
+    void revokingAnIntermediateAuthorityRevokesWhatItHasIssued() throws Exception {
+        X509Certificate root =
+                PemFiles.certificates(folder.resolve("ca/ca.crt")).getFirst();
+        KeyPair key = CertificateAuthority.newKey();
+        byte[] signed = new JcaX509v3CertificateBuilder(
+                        root,
+                        BigInteger.valueOf(0xabcdef),
+                        root.getNotBefore(),
+                        root.getNotAfter(),
+                        new X500Name("CN=intermediate"),
+                        key.getPublic())
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+                .build(new JcaContentSignerBuilder("SHA256withECDSA")
+                        .build(TlsFiles.read(asOwn("ca")).key().orElseThrow()))
+                .getEncoded();
+        String intermediate = "-----BEGIN CERTIFICATE-----\n"
+                + Base64.getMimeEncoder().encodeToString(signed) + "\n-----END CERTIFICATE-----\n";
+        Path authority = folder.resolve("intermediate");
+        TlsFiles.write(authority, intermediate, intermediate, key.getPrivate());
+        Files.copy(authority.resolve("tls.key"), authority.resolve("ca.key"));
+        KeyPair own = CertificateAuthority.newKey();
+        String issued = new CertificateAuthority(authority)
+                .issue(CertificateName.of("test", false, "reader"), List.of(), own.getPublic(), Duration.ofHours(1));
+        TlsFiles.write(
+                folder.resolve("issued"),
+                PemFiles.read(folder.resolve("ca/ca.crt")),
+                issued + intermediate,
+                own.getPrivate());
+        Channel channel = credentials.channel(node, credentials.of("issued", ""));
+
+        assertThat(whoAmI(channel)).isEqualTo(Status.Code.OK);
+        manage("cert revoke abcdef");
+        assertThat(whoAmI(channel)).isEqualTo(Status.Code.UNAUTHENTICATED);
+        assertThat(whoAmI(caller("reader"))).isEqualTo(Status.Code.OK);
+    }
+
+    /** A folder that has the certificate and the key of an authority as its own. */
+    private static Path asOwn(String authority) throws IOException {
+        Path copy = Files.createDirectory(folder.resolve(authority + "-own"));
+        for (String file : List.of("ca.crt", "tls.crt", "tls.key")) {
+            Files.copy(folder.resolve(authority).resolve(file.replace("tls", "ca")), copy.resolve(file));
+        }
+        return copy;
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
+    void aCallWhoseRequestNeverComesIsEnded() throws Exception {
+        CompletableFuture<Status> end = new CompletableFuture<>();
+        ClientCall<GetRequest, GetResponse> call = caller("reader")
+                .newCall(
+                        ReplicationServiceGrpc.getGetMethod().toBuilder()
+                                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                                .build(),
+                        CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.complete(status);
+                    }
+                },
+                new Metadata());
+        assertThat(end.get(1, TimeUnit.MINUTES).isOk()).isFalse();
     }
 
     private static JWTClaimsSet.Builder claims() {

@@ -116,11 +116,13 @@ final class DemoTest {
     }
 
     /** Runs a command, which must succeed. */
-private void run(String... arguments) throws IOException, InterruptedException {
+    private void run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(script.toString()));
         command.addAll(List.of(arguments));
         Path output = folder.resolve("commands.out");
-assertThat(start(command, output).waitFor()).as(() -> Program.tail(output)).isZero();
+        assertThat(start(command, output).waitFor())
+                .as(() -> Program.tail(output))
+                .isZero();
     }
 
     private String endpoint(int number) {
@@ -195,22 +197,22 @@ assertThat(start(command, output).waitFor()).as(() -> Program.tail(output)).isZe
     void aClusterIsComparedWithTheFloor() throws Exception {
         startDemo();
         run(
-                        "bench",
-                        "--endpoint",
-                        endpoint(1) + "," + endpoint(2) + "," + endpoint(3),
-                        "--floor",
-                        "--workload",
-                        "mix50",
-                        "--key-count",
-                        "200",
-                        "--warmup",
-                        "0",
-                        "--operations",
-                        "2000",
-                        "--in-flight",
-                        "16",
-                        "--output",
-                        "json");
+                "bench",
+                "--endpoint",
+                endpoint(1) + "," + endpoint(2) + "," + endpoint(3),
+                "--floor",
+                "--workload",
+                "mix50",
+                "--key-count",
+                "200",
+                "--warmup",
+                "0",
+                "--operations",
+                "2000",
+                "--in-flight",
+                "16",
+                "--output",
+                "json");
         assertThat(Files.readString(folder.resolve("commands.out")))
                 .contains("\"failures\":0", "\"ratioToFloor\":", "\"nodesCpuMicrosPerOperation\":");
     }

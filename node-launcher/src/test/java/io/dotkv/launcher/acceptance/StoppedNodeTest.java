@@ -1,12 +1,12 @@
 package io.dotkv.launcher.acceptance;
 
-import io.dotkv.proto.replication.v1.PipelineRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.replication.v1.Consistency;
+import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -127,21 +127,24 @@ final class StoppedNodeTest {
         }
     }
 
-@Test
-void aPipelineThatWasIdleDuringAPauseGetsItsFullTimeoutsLater() throws Exception {
-RunningNode node = cluster.node(1);
-var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel()).withDeadlineAfter(1, TimeUnit.MINUTES).pipeline();
-PipelineRequest.Builder put = PipelineRequest.newBuilder().setPut(PutRequest.newBuilder().setKey("idle").setValue("v").setConsistency(Consistency.ONE));
-pipeline.write(put.setId(1).build());
-assertThat(pipeline.read().getFailure().getMessage()).isEmpty();
+    @Test
+    void aPipelineThatWasIdleDuringAPauseGetsItsFullTimeoutsLater() throws Exception {
+        RunningNode node = cluster.node(1);
+        var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel())
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .pipeline();
+        PipelineRequest.Builder put = PipelineRequest.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey("idle").setValue("v").setConsistency(Consistency.ONE));
+        pipeline.write(put.setId(1).build());
+        assertThat(pipeline.read().getFailure().getMessage()).isEmpty();
 
-node.pause();
-Until.pause(Duration.ofSeconds(2));
-node.resume();
-Until.pause(Duration.ofSeconds(3));
+        node.pause();
+        Until.pause(Duration.ofSeconds(2));
+        node.resume();
+        Until.pause(Duration.ofSeconds(3));
 
-pipeline.write(put.setId(2).setTimeoutMillis(3_500).build());
-assertThat(pipeline.read().getFailure().getMessage()).isEmpty();
-pipeline.halfClose();
-}
+        pipeline.write(put.setId(2).setTimeoutMillis(3_500).build());
+        assertThat(pipeline.read().getFailure().getMessage()).isEmpty();
+        pipeline.halfClose();
+    }
 }

@@ -40,12 +40,12 @@ class ProcessPausesTest {
     }
 
     @Test
-void aShortPauseDoesNotMakeLaterMessagesOld() {
-pauses.beat(nanos(400));
-assertThat(pauses.ageNanos(nanos(5_000))).isEqualTo(nanos(800));
-}
+    void aShortPauseDoesNotMakeLaterMessagesOld() {
+        pauses.beat(nanos(400));
+        assertThat(pauses.ageNanos(nanos(5_000))).isEqualTo(nanos(800));
+    }
 
-private static long nanos(long millis) {
+    private static long nanos(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

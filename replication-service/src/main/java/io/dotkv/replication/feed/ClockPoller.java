@@ -1,6 +1,5 @@
 package io.dotkv.replication.feed;
 
-import java.util.TreeMap;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class ClockPoller {
     private final Set<ReplicaClient> resting = new LinkedHashSet<>();
     private final List<Runnable> waiting = new ArrayList<>();
     private Map<PartitionId, Source> earlier = Map.of();
-private long changes;
+    private long changes;
     private long plannedNanos;
     private boolean isTicking;
 
@@ -101,7 +101,10 @@ private long changes;
 
     private void tick() {
         isTicking = !wanted.isEmpty();
-        if (!isTicking || port.clock().monotonicNanos() - plannedNanos >= PLAN_NANOS) { plan(); closeGaps(); }
+        if (!isTicking || port.clock().monotonicNanos() - plannedNanos >= PLAN_NANOS) {
+            plan();
+            closeGaps();
+        }
         plan.forEach((replica, partitions) -> {
             if (resting.add(replica)) {
                 ReplicaClient.onEnd(
@@ -115,20 +118,22 @@ private long changes;
     }
 
     /**
- * Prompts the replicas with a lasting gap to pull. Events behind a gap are not delivered, and those that a replica makes
- * by itself, as for an expiry, are not pushed to the others.
- */
-private void closeGaps() {
-Set<ReplicaClient> behind = new LinkedHashSet<>();
-earlier.forEach((partition, before) -> {
-Source now = sources.get(partition);
-if (now != null && !now.clock.base().containsAll(before.clock)) { behind.add(now.replica); }
-});
-behind.forEach(port.onUnconfirmed());
-earlier = new TreeMap<>(sources);
-}
+     * Prompts the replicas with a lasting gap to pull. Events behind a gap are not delivered, and those that a replica
+     * makes by itself, as for an expiry, are not pushed to the others.
+     */
+    private void closeGaps() {
+        Set<ReplicaClient> behind = new LinkedHashSet<>();
+        earlier.forEach((partition, before) -> {
+            Source now = sources.get(partition);
+            if (now != null && !now.clock.base().containsAll(before.clock)) {
+                behind.add(now.replica);
+            }
+        });
+        behind.forEach(port.onUnconfirmed());
+        earlier = new TreeMap<>(sources);
+    }
 
-private void plan() {
+    private void plan() {
         Topology topology = Objects.requireNonNull(port.topology().get());
         plannedNanos = port.clock().monotonicNanos();
         avoidedUntil.values().removeIf(until -> until - plannedNanos <= 0);

@@ -1,7 +1,5 @@
 package io.dotkv.simulation.workload;
 
-import java.util.Set;
-import java.util.TreeSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -20,7 +18,9 @@ import io.dotkv.storage.feed.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** A consumer of all keys. Every few seconds it continues at another node, with its last token. */
@@ -31,17 +31,17 @@ public final class FeedConsumer implements CheckedClients {
     private final Map<PartitionId, DotSet> events = new TreeMap<>();
     private final Map<PartitionId, DotSet> pasts = new TreeMap<>();
     private final Map<PartitionId, DotSet> skipped = new TreeMap<>();
-private final boolean isHistoryLimited;
-private final List<FeedPage> uncommitted = new ArrayList<>();
+    private final boolean isHistoryLimited;
+    private final List<FeedPage> uncommitted = new ArrayList<>();
     private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
     private final Set<PartitionId> begun = new TreeSet<>();
-private Watch.Start start = new Watch.FromBeginning();
+    private Watch.Start start = new Watch.FromBeginning();
     private int session;
     private int firstAtRest = Integer.MAX_VALUE;
 
     /** @param isHistoryLimited whether events may be missing before the first page and before a resync */
-public FeedConsumer(ClientPorts ports, FeedFilter.Mode mode, boolean isHistoryLimited) {
-this.isHistoryLimited = isHistoryLimited;
+    public FeedConsumer(ClientPorts ports, FeedFilter.Mode mode, boolean isHistoryLimited) {
+        this.isHistoryLimited = isHistoryLimited;
         this.ports = ports;
         this.mode = mode;
     }
@@ -77,7 +77,7 @@ this.isHistoryLimited = isHistoryLimited;
                 uncommitted.forEach(this::take);
                 uncommitted.clear();
             }
-batch.token().ifPresent(token -> begun.addAll(skipped.keySet()));
+            batch.token().ifPresent(token -> begun.addAll(skipped.keySet()));
             if (own >= firstAtRest && batch.isCaughtUp() && batch.unavailable() == 0) {
                 caughtUp.complete(true);
             }
@@ -96,9 +96,9 @@ batch.token().ifPresent(token -> begun.addAll(skipped.keySet()));
             states.keySet().removeIf(key -> ports.history().partitionOf(key).equals(page.partition()));
         }
         if (isHistoryLimited && (page.isResync() || !begun.contains(page.partition()))) {
-skipped.merge(page.partition(), page.position().seen(), DotSet::union);
-}
-for (KeyChange change : page.changes()) {
+            skipped.merge(page.partition(), page.position().seen(), DotSet::union);
+        }
+        for (KeyChange change : page.changes()) {
             states.put(change.key(), change.row());
             if (mode != FeedFilter.Mode.STATES) {
                 take(page.partition(), change.dot().orElseThrow(), change.row().context());
@@ -141,17 +141,18 @@ for (KeyChange change : page.changes()) {
             ports.history().promised(key).stream()
                     .flatMap(write -> write.dot().stream())
                     .filter(dot -> !events.getOrDefault(partition, DotSet.EMPTY).contains(dot))
-.filter(dot -> !isSkipped(partition, dot))
+                    .filter(dot -> !isSkipped(partition, dot))
                     .forEach(dot -> violated("the acknowledged write " + dot + " of " + key + " was never delivered"));
         }
     }
 
     /** A position ends at a record, whose dot precedes that of its write. */
-private boolean isSkipped(PartitionId partition, Dot write) {
-return skipped.containsKey(partition) && skipped.get(partition).contains(new Dot(write.actor(), write.counter() - 1));
-}
+    private boolean isSkipped(PartitionId partition, Dot write) {
+        return skipped.containsKey(partition)
+                && skipped.get(partition).contains(new Dot(write.actor(), write.counter() - 1));
+    }
 
-private void violated(String how) {
+    private void violated(String how) {
         ports.violated()
                 .accept(new Violation(
                         "FeedsDeliverEverything",

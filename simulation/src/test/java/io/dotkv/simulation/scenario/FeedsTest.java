@@ -41,7 +41,8 @@ class FeedsTest {
     private final StorageSettings usual = Setup.of(3).storage();
     private final SimulatedCluster c = SimulatedCluster.of(Setup.of(3)
             .withLateNodes(1)
-            .with(usual.with(usual.replicas().with(new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, 600_000L)), 80_000)))));
+            .with(usual.with(usual.replicas()
+                    .with(new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, 600_000L)), 80_000)))));
     private final ScriptedNode n1 = c.node("n1");
     private String token = "";
     private int resyncs;
@@ -118,39 +119,46 @@ class FeedsTest {
     }
 
     @Test
-void aHistoryKeepsItsNewestBytesAndTellsOnlyThoseWhoMissOthers() {
-resume("n1", EVENTS);
-String slow = token;
-List<Optional<Dot>> written = new ArrayList<>();
-Feed fast = open("n2", EVENTS, new Watch.FromToken(token));
-for (int step = 0; step < 40; step++) {
-written.add(c.node("n" + (1 + step % 3)).put("k", "v".repeat(10_000)).dot());
-c.pass(3 * SECOND);
-assertThat(drain(fast)).as("after %s", written).hasSize(1); if (step == 20) { n1.restart(disk -> {}); c.pass(30 * SECOND); }
-}
-c.pass(90 * SECOND);
-assertThat(resyncs).isZero();
-for (String node : List.of("n1", "n2", "n3")) {
-assertThat(c.node(node).rows(Key.RESERVED)).as("8 records and the watermark").hasSize(9);
-token = slow;
-assertThat(resume(node, EVENTS)).extracting(KeyChange::dot).isEqualTo(written.subList(32, 40));
-assertThat(drain(open(node, EVENTS, new Watch.FromBeginning()))).hasSize(8);
-}
-assertThat(resyncs).isEqualTo(3);
-}
+    void aHistoryKeepsItsNewestBytesAndTellsOnlyThoseWhoMissOthers() {
+        resume("n1", EVENTS);
+        String slow = token;
+        List<Optional<Dot>> written = new ArrayList<>();
+        Feed fast = open("n2", EVENTS, new Watch.FromToken(token));
+        for (int step = 0; step < 40; step++) {
+            written.add(
+                    c.node("n" + (1 + step % 3)).put("k", "v".repeat(10_000)).dot());
+            c.pass(3 * SECOND);
+            assertThat(drain(fast)).as("after %s", written).hasSize(1);
+            if (step == 20) {
+                n1.restart(disk -> {});
+                c.pass(30 * SECOND);
+            }
+        }
+        c.pass(90 * SECOND);
+        assertThat(resyncs).isZero();
+        for (String node : List.of("n1", "n2", "n3")) {
+            assertThat(c.node(node).rows(Key.RESERVED))
+                    .as("8 records and the watermark")
+                    .hasSize(9);
+            token = slow;
+            assertThat(resume(node, EVENTS)).extracting(KeyChange::dot).isEqualTo(written.subList(32, 40));
+            assertThat(drain(open(node, EVENTS, new Watch.FromBeginning()))).hasSize(8);
+        }
+        assertThat(resyncs).isEqualTo(3);
+    }
 
-@Test
-void recordsStayUntilEveryReplicaKnowsThatTheyAreDropped() {
-c.node("n3").kill();
-IntStream.range(0, 20).forEach(step -> n1.put("k", "v".repeat(10_000)));
-c.pass(90 * SECOND);
-assertThat(n1.rows(Key.RESERVED)).hasSize(21);
-c.node("n3").start();
-c.pass(120 * SECOND);
-assertThat(n1.rows(Key.RESERVED)).hasSize(9);
-}
+    @Test
+    void recordsStayUntilEveryReplicaKnowsThatTheyAreDropped() {
+        c.node("n3").kill();
+        IntStream.range(0, 20).forEach(step -> n1.put("k", "v".repeat(10_000)));
+        c.pass(90 * SECOND);
+        assertThat(n1.rows(Key.RESERVED)).hasSize(21);
+        c.node("n3").start();
+        c.pass(120 * SECOND);
+        assertThat(n1.rows(Key.RESERVED)).hasSize(9);
+    }
 
-@Test
+    @Test
     void anExpiryIsAnEventOfTheHistory() {
         resume("n1", EVENTS);
         Mutation<ContextToken> put = new Mutation.Replace<>(

@@ -44,9 +44,9 @@ public record HistoryRecord(KeyChange change, DotSet past) {
     }
 
     /** Whether it is the key of a record or of a {@link HistoryWatermark}. */
-public static boolean isOfHistory(Key key) { int dotBytes = key.bytes().length() - PREFIX.length() - 2;
-return (dotBytes == 0 || dotBytes == DOT_BYTES)
-                && key.bytes().startsWith(PREFIX);
+    public static boolean isOfHistory(Key key) {
+        int dotBytes = key.bytes().length() - PREFIX.length() - 2;
+        return (dotBytes == 0 || dotBytes == DOT_BYTES) && key.bytes().startsWith(PREFIX);
     }
 
     /** The number of the partition that the key of a record names. */

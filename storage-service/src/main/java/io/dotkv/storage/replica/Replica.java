@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -22,6 +21,7 @@ import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.WriteId;
 import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
@@ -102,8 +102,10 @@ public final class Replica {
         this.history = new HistoryWriter(partition, rows, settings.history());
         this.expiry = new ExpirySweep(rows, history, engine, store.keys());
         this.proposer = new GroupProposer(rows);
-        HistorySweep excess = new HistorySweep(store, engine, rows, settings.history().partitionBytes());
-this.maintenance = new ReplicaMaintenance(rows, retirement, log, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess));
+        HistorySweep excess =
+                new HistorySweep(store, engine, rows, settings.history().partitionBytes());
+        this.maintenance =
+                new ReplicaMaintenance(rows, retirement, log, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess));
         this.readers = new ReadView(engine, store, present());
     }
 

@@ -1,10 +1,10 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.EventLog;
 import java.util.concurrent.TimeUnit;
@@ -42,9 +42,10 @@ public final class ReplicaMaintenance {
     private record Agreed(Retirements retirements, @Nullable Actor own) {}
 
     /** What removes data that is too old, and history that is too large. */
-record Sweeps(ExpirySweep expiry, HistorySweep history) {}
+    record Sweeps(ExpirySweep expiry, HistorySweep history) {}
 
-ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp, Sweeps sweeps) { this.sweeps = sweeps;
+    ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp, Sweeps sweeps) {
+        this.sweeps = sweeps;
         this.rows = rows;
         this.retirement = retirement;
         this.log = log;
@@ -141,12 +142,18 @@ ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, Cat
         log.checkpoint();
     }
 
-    /** Stages the removal of expired values and excess history, for about so many rows. Returns how many it looked at. */
+    /**
+     * Stages the removal of expired values and excess history, for about so many rows. Returns how many it looked at.
+     */
     public int expire(long wallMillis, int limit) {
         Actor own = agreed.own();
-        if (own == null || !catchUp.isVoting() || isRetired(own)) { return 0; }
-int spent = rows.staging().isEmpty() ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit) : 0;
-return spent + sweeps.expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit);
+        if (own == null || !catchUp.isVoting() || isRetired(own)) {
+            return 0;
+        }
+        int spent = rows.staging().isEmpty()
+                ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit)
+                : 0;
+        return spent + sweeps.expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit);
     }
 
     /** A consumer reads the log. Any thread. */

@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -11,6 +10,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.WriteId;
 import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
 import io.dotkv.storage.replica.retry.WriteIdTable;
@@ -71,7 +71,7 @@ final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     /** The clock as of the last staged change. */
     @Override
-public DotSet clock() {
+    public DotSet clock() {
         return log.clock();
     }
 
@@ -116,7 +116,7 @@ public DotSet clock() {
 
     /** The next dot of an actor of this process. */
     @Override
-public Dot next(Actor own) {
+    public Dot next(Actor own) {
         return new Dot(own, lastIssued(own) + 1);
     }
 
@@ -217,7 +217,7 @@ public Dot next(Actor own) {
      * row: what it takes away must not reach a replica without what has superseded it.
      */
     @Override
-public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
+    public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
         Dot dot = next(own);
         join(new Delta(key, leaves, row.fill(clock()).context().with(dot), List.of(dot)), row);
     }

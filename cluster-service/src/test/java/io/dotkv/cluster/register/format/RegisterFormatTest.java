@@ -10,11 +10,14 @@ import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import io.dotkv.cluster.register.paxos.AcceptorStart;
 import io.dotkv.cluster.register.paxos.Ballot;
 import io.dotkv.cluster.register.state.AcceptorId;
+import io.dotkv.cluster.register.state.AccessChange;
+import io.dotkv.cluster.register.state.AccessRecord;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.cluster.register.state.MemberChange;
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.cluster.register.state.RetirementChange;
+import io.dotkv.cluster.register.state.StateChange;
 import io.dotkv.cluster.register.state.States;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -192,5 +195,15 @@ class RegisterFormatTest {
 
     private static String id(RandomSource random) {
         return HexFormat.of().formatHex(Samples.array(random, 16));
+    }
+
+    @Test
+    void anAccessPolicyIsStoredAndReplacesOnlyTheRevisionBefore() throws MalformedException {
+        AccessRecord first = new AccessRecord(1, Bytes.wrap(new byte[AccessRecord.MAX_BYTES]));
+        ClusterState state = States.after(States.formedBy("a", "b", "c"), new AccessChange(first));
+        assertThat(RegisterFormat.decodeState(RegisterFormat.encode(state)).access())
+                .isEqualTo(first);
+        assertThat(new AccessChange(new AccessRecord(1, Bytes.EMPTY)).apply(state))
+                .isInstanceOf(StateChange.Outcome.Refused.class);
     }
 }

@@ -121,7 +121,9 @@ public final class NodeConfigCommand implements Runnable {
                                     setting.getDescription());
                         }
                     }
-                    table.printTo(console.out());
+                    if (!answers.isEmpty()) {
+                        table.printTo(console.out());
+                    }
                 }
             }
         }

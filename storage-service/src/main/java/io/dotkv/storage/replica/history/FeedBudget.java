@@ -6,13 +6,17 @@ public final class FeedBudget {
 
     private static final int BYTES = 512 << 10;
 
-private int records = RECORDS;
+    private int records = RECORDS;
     private long bytes;
 
-public FeedBudget() { this(BYTES); }
+    public FeedBudget() {
+        this(BYTES);
+    }
 
-/** A budget of at most so many bytes. */
-FeedBudget(long bytes) { this.bytes = Math.min(BYTES, bytes); }
+    /** A budget of at most so many bytes. */
+    FeedBudget(long bytes) {
+        this.bytes = Math.min(BYTES, bytes);
+    }
 
     /** Counts a record that was looked at, and so many bytes that were read for it. */
     public void spend(long readBytes) {

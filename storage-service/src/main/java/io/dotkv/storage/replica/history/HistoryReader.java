@@ -1,13 +1,12 @@
 package io.dotkv.storage.replica.history;
 
-import io.dotkv.storage.feed.HistoryWatermark;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.engine.Cursor;
 import io.dotkv.storage.engine.View;
@@ -15,8 +14,8 @@ import io.dotkv.storage.feed.FeedFilter;
 import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.feed.HistoryRecord;
+import io.dotkv.storage.feed.HistoryWatermark;
 import io.dotkv.storage.feed.KeyChange;
-
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
@@ -44,7 +43,7 @@ public final class HistoryReader {
     private record Head(Dot dot, HistoryRecord record) {}
 
     /** @param clock events that the view has */
-public HistoryReader(PartitionId partition, DotSet clock, View view, FeedFilter filter, FeedBudget budget) {
+    public HistoryReader(PartitionId partition, DotSet clock, View view, FeedFilter filter, FeedBudget budget) {
         this.partition = partition;
         this.view = view;
         this.store = new PartitionStore(partition);
@@ -55,7 +54,8 @@ public HistoryReader(PartitionId partition, DotSet clock, View view, FeedFilter 
     }
 
     /** Called once. Records are kept for {@code keepMillis} at most. */
-public FeedPage read(FeedPosition from, long wallMillis, long keepMillis) throws DamagedRowException, MalformedException {
+    public FeedPage read(FeedPosition from, long wallMillis, long keepMillis)
+            throws DamagedRowException, MalformedException {
         long keptMillis = wallMillis - keepMillis;
         boolean isResync = from.currentMillis() != 0
                 && !from.seen().containsAll(base)
@@ -65,14 +65,16 @@ public FeedPage read(FeedPosition from, long wallMillis, long keepMillis) throws
         DotSet seen = from.seen();
         try (Cursor records = store.rows(view, Bytes.EMPTY, HistoryRecord.prefix(partition))) {
             boolean found = records.next();
-Key watermark = HistoryWatermark.key(partition);
-if (found && EngineKeys.keyOf(records.key()).equals(watermark)) {
-DotSet dropped = HistoryWatermark.of(PartitionStore.decode(watermark, records.value()));
-isResync |= !from.equals(FeedPosition.BEGINNING) && !seen.containsAll(dropped);
-seen = seen.union(dropped);
-found = records.next();
-}
-if (found) { findHeads(records, seen); }
+            Key watermark = HistoryWatermark.key(partition);
+            if (found && EngineKeys.keyOf(records.key()).equals(watermark)) {
+                DotSet dropped = HistoryWatermark.of(PartitionStore.decode(watermark, records.value()));
+                isResync |= !from.equals(FeedPosition.BEGINNING) && !seen.containsAll(dropped);
+                seen = seen.union(dropped);
+                found = records.next();
+            }
+            if (found) {
+                findHeads(records, seen);
+            }
             for (Optional<Head> next = next(); next.isPresent() && !budget.isSpent(); next = next()) {
                 Dot dot = next.get().dot;
                 KeyChange change = next.get().record.change();
@@ -96,7 +98,7 @@ if (found) { findHeads(records, seen); }
 
     private void findHeads(Cursor records, DotSet seen) throws DamagedRowException, MalformedException {
         boolean found = true;
-while (found) {
+        while (found) {
             Actor actor = HistoryRecord.dotOf(EngineKeys.keyOf(records.key())).actor();
             if (seen.floorOf(actor.node()) <= actor.boot()) {
                 addHead(records, actor, seen.highest(actor));

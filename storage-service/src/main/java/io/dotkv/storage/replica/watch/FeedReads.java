@@ -1,7 +1,5 @@
 package io.dotkv.storage.replica.watch;
 
-import io.dotkv.storage.replica.history.HistoryReader;
-import io.dotkv.storage.replica.history.FeedBudget;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.Outcome;
@@ -14,6 +12,8 @@ import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.history.FeedBudget;
+import io.dotkv.storage.replica.history.HistoryReader;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class FeedReads {
             }
             boolean isStates = filter.mode() == FeedFilter.Mode.STATES;
             long keepMillis = replica.settings().history().shortest(filter);
-if (!isStates && keepMillis == 0) {
+            if (!isStates && keepMillis == 0) {
                 return Outcome.refused(new Refusal(
                         Refusal.Reason.CHANGE_IMPOSSIBLE,
                         0,
@@ -50,7 +50,9 @@ if (!isStates && keepMillis == 0) {
             try {
                 FeedPage page = isStates
                         ? new StateReader(replica, engine, filter, budget).read(each.getValue())
-                        : new HistoryReader(replica.partition(), replica.reading().clock(), engine, filter, budget).read(each.getValue(), wallMillis, keepMillis);
+                        : new HistoryReader(
+                                        replica.partition(), replica.reading().clock(), engine, filter, budget)
+                                .read(each.getValue(), wallMillis, keepMillis);
                 if (!replica.knowsNothing()) {
                     pages.add(page);
                 }

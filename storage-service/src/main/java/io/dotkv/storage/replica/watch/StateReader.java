@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica.watch;
 
-import io.dotkv.storage.replica.history.FeedBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -13,6 +12,7 @@ import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.feed.KeyChange;
 import io.dotkv.storage.replica.PullAnswer;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.history.FeedBudget;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;
