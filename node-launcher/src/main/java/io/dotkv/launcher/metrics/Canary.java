@@ -186,7 +186,8 @@ public final class Canary {
     }
 
     private <T> void after(CompletionStage<T> request, Consumer<T> next) {
-        var _ = request.thenAccept(result -> scheduler.execute(() -> next.accept(result)));
+        var _ = request.whenComplete((result, failure) -> scheduler.execute(() -> {
+if (failure == null) { next.accept(result); } else { LOG.warn("A check of the canary failed.", failure); end(Verdict.UNAVAILABLE); } }));
     }
 
     private long deadlineNanos() {

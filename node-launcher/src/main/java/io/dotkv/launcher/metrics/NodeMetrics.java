@@ -1,5 +1,6 @@
 package io.dotkv.launcher.metrics;
 
+import java.util.regex.Pattern;
 import io.dotkv.cluster.Agreement;
 import io.dotkv.cluster.ClusterTransport;
 import io.dotkv.cluster.local.LocalCluster;
@@ -28,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
 public final class NodeMetrics implements AutoCloseable {
+private static final Pattern FOR_CLIENTS = Pattern.compile("dotkv[.](replication|strict|feed|backup)[.]");
     private final @Nullable MetricsExporters exporters;
+private @Nullable FailureMetrics failures;
     private final Metrics metrics;
 
     private volatile Map<Integer, String> names = Map.of();
@@ -56,13 +59,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** The same service, whose failures are counted if it is one for clients. */
     public BindableService metered(BindableService service) {
-        return exporters == null
-                        || !service.bindService()
-                                .getServiceDescriptor()
-                                .getName()
-                                .startsWith("dotkv.replication.")
-                ? service
-                : () -> ServerInterceptors.intercept(service, new FailureMetrics(metrics));
+        if (exporters == null || !FOR_CLIENTS.matcher(service.bindService().getServiceDescriptor().getName()).lookingAt()) { return service; }
+FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
+failures = shared;
+return () -> ServerInterceptors.intercept(service, shared);
     }
 
     public Engine metered(Engine engine) {

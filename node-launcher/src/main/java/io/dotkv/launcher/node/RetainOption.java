@@ -30,7 +30,7 @@ public final class RetainOption {
 
     Retention retention() {
         if (mib < 0 || (mib > 0 && rules.isEmpty())) {
-            throw new UsageException("--retain-mib takes 0 or more, and requires --retain");
+            throw new UsageException(mib < 0 ? "--retain-mib takes 0 or more" : "--retain-mib requires --retain");
         }
         SortedMap<Bytes, Long> millis = new TreeMap<>();
         for (String rule : rules) {

@@ -36,7 +36,8 @@ public final class ProcessPauses {
         long gap = nowNanos - beatNanos;
         if (gap > GAP_NANOS) {
             count++;
-            lastedNanos = gap;
+            // The backlog of a pause that has just ended may not be read yet.
+lastedNanos = beatNanos - endedNanos < GAP_NANOS ? Math.max(lastedNanos, gap) : gap;
             endedNanos = nowNanos;
             beatNanos = nowNanos;
         }

@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
  */
 final class NodeTracer implements Tracer, AutoCloseable {
     private static final int EXPORT_QUEUE_SPANS = 4096;
-    private static final int MAX_TRACESTATE_CHARS = 512;
+    static final int MAX_TRACESTATE_CHARS = 512;
     private static final TextMapGetter<TraceContext> HEADERS = (context, key) -> {
         if (context == null) {
             return null;

@@ -1,5 +1,7 @@
 package io.dotkv.launcher.acceptance;
 
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.ReadAtRequest;
 import static io.dotkv.launcher.metrics.DocumentedMetric.matches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -98,11 +100,12 @@ class ExportedMetricsTest {
                 .build();
         assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(node.channel(), unknown, CallOptions.DEFAULT, put))
                 .hasMessageContaining("UNIMPLEMENTED");
+assertThatThrownBy(() -> FeedServiceGrpc.newBlockingStub(node.channel()).readAt(ReadAtRequest.getDefaultInstance())).hasMessageContaining("INVALID_ARGUMENT");
 
         awaitLines(
                 node,
                 "dotkv_request_duration_seconds_count{level=\"all\",operation=\"put\",outcome=\"ok\"} 3",
-                "dotkv_request_failures_total{reason=\"invalid_request\"} 3.0",
+                "dotkv_request_failures_total{reason=\"invalid_request\"} 4.0",
                 "grpc_server_call_duration_seconds_count{.*/Put\",grpc_status=\"INVALID_ARGUMENT\"} 1",
                 "grpc_server_call_duration_seconds_count{grpc_method=\"other\",grpc_status=\"UNIMPLEMENTED\"} 1",
                 "dotkv_server_open_calls{.*/Pipeline\"} 0.0");

@@ -45,7 +45,14 @@ class ProcessPausesTest {
         assertThat(pauses.ageNanos(nanos(5_000))).isEqualTo(nanos(800));
     }
 
-    private static long nanos(long millis) {
+    @Test
+void aShortPauseRightAfterALongOneDoesNotMakeItsBacklogYoung() {
+pauses.beat(nanos(10_000));
+pauses.beat(nanos(10_400));
+assertThat(pauses.ageNanos(nanos(10_400))).isEqualTo(nanos(10_000));
+}
+
+private static long nanos(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.feed;
 
+import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -103,7 +104,7 @@ public final class Feeds {
                     .flatMap(page -> page.changes().stream())
                     .filter(change -> change.wallMillis() <= wallMillis)
                     .map(KeyChange::row)
-                    .reduce(before, Row::join);
+                    .reduce(batch.pages().stream().anyMatch(FeedPage::isResync) ? Row.EMPTY : before, Row::join);
             if (!batch.isCaughtUp()) {
                 return deadlineNanos - port.clock().monotonicNanos() > 0
                         ? replay(feed, row, wallMillis, deadlineNanos)

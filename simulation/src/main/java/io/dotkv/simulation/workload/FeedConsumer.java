@@ -34,12 +34,11 @@ public final class FeedConsumer implements CheckedClients {
     private final boolean isHistoryLimited;
     private final List<FeedPage> uncommitted = new ArrayList<>();
     private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
-    private final Set<PartitionId> begun = new TreeSet<>();
     private Watch.Start start = new Watch.FromBeginning();
     private int session;
     private int firstAtRest = Integer.MAX_VALUE;
 
-    /** @param isHistoryLimited whether events may be missing before the first page and before a resync */
+    /** @param isHistoryLimited whether events may be missing before a resync */
     public FeedConsumer(ClientPorts ports, FeedFilter.Mode mode, boolean isHistoryLimited) {
         this.isHistoryLimited = isHistoryLimited;
         this.ports = ports;
@@ -77,7 +76,6 @@ public final class FeedConsumer implements CheckedClients {
                 uncommitted.forEach(this::take);
                 uncommitted.clear();
             }
-            batch.token().ifPresent(token -> begun.addAll(skipped.keySet()));
             if (own >= firstAtRest && batch.isCaughtUp() && batch.unavailable() == 0) {
                 caughtUp.complete(true);
             }
@@ -95,7 +93,7 @@ public final class FeedConsumer implements CheckedClients {
         if (page.isResync()) {
             states.keySet().removeIf(key -> ports.history().partitionOf(key).equals(page.partition()));
         }
-        if (isHistoryLimited && (page.isResync() || !begun.contains(page.partition()))) {
+        if (isHistoryLimited && page.isResync()) {
             skipped.merge(page.partition(), page.position().seen(), DotSet::union);
         }
         for (KeyChange change : page.changes()) {

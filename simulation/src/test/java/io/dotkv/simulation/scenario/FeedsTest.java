@@ -144,7 +144,7 @@ class FeedsTest {
             assertThat(resume(node, EVENTS)).extracting(KeyChange::dot).isEqualTo(written.subList(32, 40));
             assertThat(drain(open(node, EVENTS, new Watch.FromBeginning()))).hasSize(8);
         }
-        assertThat(resyncs).isEqualTo(3);
+        assertThat(resyncs).isEqualTo(6);
     }
 
     @Test
