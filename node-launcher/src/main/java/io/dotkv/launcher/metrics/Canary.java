@@ -187,7 +187,13 @@ public final class Canary {
 
     private <T> void after(CompletionStage<T> request, Consumer<T> next) {
         var _ = request.whenComplete((result, failure) -> scheduler.execute(() -> {
-if (failure == null) { next.accept(result); } else { LOG.warn("A check of the canary failed.", failure); end(Verdict.UNAVAILABLE); } }));
+            if (failure == null) {
+                next.accept(result);
+            } else {
+                LOG.warn("A check of the canary failed.", failure);
+                end(Verdict.UNAVAILABLE);
+            }
+        }));
     }
 
     private long deadlineNanos() {

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.metrics;
 
-import java.util.regex.Pattern;
 import io.dotkv.cluster.Agreement;
 import io.dotkv.cluster.ClusterTransport;
 import io.dotkv.cluster.local.LocalCluster;
@@ -24,14 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
 public final class NodeMetrics implements AutoCloseable {
-private static final Pattern FOR_CLIENTS = Pattern.compile("dotkv[.](replication|strict|feed|backup)[.]");
+    private static final Pattern FOR_CLIENTS = Pattern.compile("dotkv[.](replication|strict|feed|backup)[.]");
     private final @Nullable MetricsExporters exporters;
-private @Nullable FailureMetrics failures;
+    private @Nullable FailureMetrics failures;
     private final Metrics metrics;
 
     private volatile Map<Integer, String> names = Map.of();
@@ -59,10 +59,15 @@ private @Nullable FailureMetrics failures;
 
     /** The same service, whose failures are counted if it is one for clients. */
     public BindableService metered(BindableService service) {
-        if (exporters == null || !FOR_CLIENTS.matcher(service.bindService().getServiceDescriptor().getName()).lookingAt()) { return service; }
-FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
-failures = shared;
-return () -> ServerInterceptors.intercept(service, shared);
+        if (exporters == null
+                || !FOR_CLIENTS
+                        .matcher(service.bindService().getServiceDescriptor().getName())
+                        .lookingAt()) {
+            return service;
+        }
+        FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
+        failures = shared;
+        return () -> ServerInterceptors.intercept(service, shared);
     }
 
     public Engine metered(Engine engine) {

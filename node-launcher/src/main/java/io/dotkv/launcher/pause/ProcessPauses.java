@@ -37,7 +37,7 @@ public final class ProcessPauses {
         if (gap > GAP_NANOS) {
             count++;
             // The backlog of a pause that has just ended may not be read yet.
-lastedNanos = beatNanos - endedNanos < GAP_NANOS ? Math.max(lastedNanos, gap) : gap;
+            lastedNanos = beatNanos - endedNanos < GAP_NANOS ? Math.max(lastedNanos, gap) : gap;
             endedNanos = nowNanos;
             beatNanos = nowNanos;
         }

@@ -67,11 +67,16 @@ final class ObservedPipeline<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     /** A longer field would be ignored, and is not held until then. */
-private static String bounded(String field) { return field.length() > NodeTracer.MAX_TRACESTATE_CHARS ? "" : field; }
+    private static String bounded(String field) {
+        return field.length() > NodeTracer.MAX_TRACESTATE_CHARS ? "" : field;
+    }
 
-private Span begin(PipelineRequest operation, String name, Message body) {
+    private Span begin(PipelineRequest operation, String name, Message body) {
         ObservedRequest request = new ObservedRequest(
-                name, new TraceContext(bounded(operation.getTraceparent()), bounded(operation.getTracestate())), tracer, slow);
+                name,
+                new TraceContext(bounded(operation.getTraceparent()), bounded(operation.getTracestate())),
+                tracer,
+                slow);
         request.received(body);
         ObservedRequest sameId = inFlight.put(operation.getId(), request);
         if (sameId != null) {

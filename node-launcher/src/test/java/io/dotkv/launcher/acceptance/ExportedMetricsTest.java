@@ -1,13 +1,13 @@
 package io.dotkv.launcher.acceptance;
 
-import io.dotkv.proto.feed.v1.FeedServiceGrpc;
-import io.dotkv.proto.feed.v1.ReadAtRequest;
 import static io.dotkv.launcher.metrics.DocumentedMetric.matches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.dotkv.launcher.metrics.DocumentedMetric;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.ReadAtRequest;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PutManyRequest;
@@ -100,7 +100,9 @@ class ExportedMetricsTest {
                 .build();
         assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(node.channel(), unknown, CallOptions.DEFAULT, put))
                 .hasMessageContaining("UNIMPLEMENTED");
-assertThatThrownBy(() -> FeedServiceGrpc.newBlockingStub(node.channel()).readAt(ReadAtRequest.getDefaultInstance())).hasMessageContaining("INVALID_ARGUMENT");
+        assertThatThrownBy(() ->
+                        FeedServiceGrpc.newBlockingStub(node.channel()).readAt(ReadAtRequest.getDefaultInstance()))
+                .hasMessageContaining("INVALID_ARGUMENT");
 
         awaitLines(
                 node,

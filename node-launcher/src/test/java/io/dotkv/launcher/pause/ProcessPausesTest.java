@@ -46,13 +46,13 @@ class ProcessPausesTest {
     }
 
     @Test
-void aShortPauseRightAfterALongOneDoesNotMakeItsBacklogYoung() {
-pauses.beat(nanos(10_000));
-pauses.beat(nanos(10_400));
-assertThat(pauses.ageNanos(nanos(10_400))).isEqualTo(nanos(10_000));
-}
+    void aShortPauseRightAfterALongOneDoesNotMakeItsBacklogYoung() {
+        pauses.beat(nanos(10_000));
+        pauses.beat(nanos(10_400));
+        assertThat(pauses.ageNanos(nanos(10_400))).isEqualTo(nanos(10_000));
+    }
 
-private static long nanos(long millis) {
+    private static long nanos(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

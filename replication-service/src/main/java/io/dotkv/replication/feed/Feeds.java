@@ -1,6 +1,5 @@
 package io.dotkv.replication.feed;
 
-import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -13,6 +12,7 @@ import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.feed.KeyChange;
 import java.util.List;

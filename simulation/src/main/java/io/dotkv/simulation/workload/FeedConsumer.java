@@ -18,9 +18,7 @@ import io.dotkv.storage.feed.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** A consumer of all keys. Every few seconds it continues at another node, with its last token. */

@@ -68,7 +68,7 @@ public final class HistoryReader {
             Key watermark = HistoryWatermark.key(partition);
             if (found && EngineKeys.keyOf(records.key()).equals(watermark)) {
                 DotSet dropped = HistoryWatermark.of(PartitionStore.decode(watermark, records.value()));
-                isResync |=  !seen.containsAll(dropped);
+                isResync |= !seen.containsAll(dropped);
                 seen = seen.union(dropped);
                 found = records.next();
             }
@@ -91,23 +91,28 @@ public final class HistoryReader {
                 .mapToLong(head -> head.record.change().wallMillis())
                 .min()
                 .orElse(hasGaps ? 0 : wallMillis);
-        FeedPosition position =
-                FeedPosition.after(seen.union(beforeHeads()), Math.max(currentMillis, oldestMillis));
+        FeedPosition position = FeedPosition.after(seen.union(beforeHeads()), Math.max(currentMillis, oldestMillis));
         return new FeedPage(partition, isResync, changes, position);
     }
 
     /** The events that have no record left to deliver. */
-private DotSet beforeHeads() {
-if (heads.isEmpty()) { return base; }
-DotSet done = DotSet.EMPTY;
-for (Actor actor : base.actors()) {
-long last = heads.stream().filter(head -> head.dot.actor().equals(actor)).mapToLong(head -> head.dot.counter() - 1).findFirst().orElse(base.highest(actor));
-done = done.union(DotSet.upTo(actor, last));
-}
-return done;
-}
+    private DotSet beforeHeads() {
+        if (heads.isEmpty()) {
+            return base;
+        }
+        DotSet done = DotSet.EMPTY;
+        for (Actor actor : base.actors()) {
+            long last = heads.stream()
+                    .filter(head -> head.dot.actor().equals(actor))
+                    .mapToLong(head -> head.dot.counter() - 1)
+                    .findFirst()
+                    .orElse(base.highest(actor));
+            done = done.union(DotSet.upTo(actor, last));
+        }
+        return done;
+    }
 
-private void findHeads(Cursor records, DotSet seen) throws DamagedRowException, MalformedException {
+    private void findHeads(Cursor records, DotSet seen) throws DamagedRowException, MalformedException {
         boolean found = true;
         while (found) {
             Actor actor = HistoryRecord.dotOf(EngineKeys.keyOf(records.key())).actor();
