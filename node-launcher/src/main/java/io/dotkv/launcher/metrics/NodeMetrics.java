@@ -5,6 +5,7 @@ import io.dotkv.cluster.ClusterTransport;
 import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.gossip.LocalGossip;
+import io.dotkv.launcher.live.LogQueue;
 import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.security.v1.Protection;
 import io.dotkv.replication.Replication;
@@ -130,6 +131,10 @@ public final class NodeMetrics implements AutoCloseable {
                                 Long::doubleValue));
         metrics.counter("dotkv.security.audit_dropped", "", "Lines that the audit log has dropped.", () ->
                 (double) security.droppedAuditLines());
+    }
+
+    public void observe(LogQueue log) {
+        metrics.counter("dotkv.log.dropped", "", "Lines that the log has dropped.", () -> (double) log.dropped());
     }
 
     /** A storage knows its peers by number only. */

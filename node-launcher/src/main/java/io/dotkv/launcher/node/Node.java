@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.launcher.child.ParentWatch;
 import io.dotkv.launcher.cli.format.FileErrors;
 import io.dotkv.launcher.connection.FileLimits;
+import io.dotkv.launcher.live.LogQueue;
 import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.node.limits.OwnMemory;
 import io.dotkv.launcher.security.NodeSecurity;
@@ -39,6 +40,7 @@ final class Node {
     private static final long STREAMS_MILLIS = 200;
 
     private final NodeSettings settings;
+    private final LogQueue log;
     private final NodeMetrics metrics;
     private final Ports ports;
     private final Layers layers;
@@ -49,8 +51,9 @@ final class Node {
     private volatile boolean failed;
     private boolean serving;
 
-    private Node(NodeSettings settings) throws IOException {
+    private Node(NodeSettings settings, LogQueue log) throws IOException {
         this.settings = settings;
+        this.log = log;
         NodeSecurity security = NodeSecurity.open(
                 settings.security(), settings.data(), settings.memory().network() / 8);
         this.metrics = new NodeMetrics(
@@ -60,6 +63,7 @@ final class Node {
         this.ports = new Ports(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
         metrics.observe(security);
+        metrics.observe(log);
         this.layers = new Layers(settings, ports, metrics, this::fail);
         layers.build();
         this.server = new NodeServer(
@@ -75,13 +79,22 @@ final class Node {
     /** Runs a node until the process is told to end; the exit code. */
     static int run(NodeSettings settings) throws InterruptedException {
         settings.live().logs().format().install(settings.name().name());
+        LogQueue log = LogQueue.install();
+        try {
+            return run(settings, log);
+        } finally {
+            log.stop();
+        }
+    }
+
+    private static int run(NodeSettings settings, LogQueue log) throws InterruptedException {
         if (!canOpenEnough(settings) || !canListen(settings)) {
             return FAILED;
         }
         Node node;
         try {
             DataFolder.prepare(settings);
-            node = new Node(settings);
+            node = new Node(settings, log);
         } catch (IOException | EngineException e) {
             LOG.error("node {} cannot start: {}{}", settings.name(), e.getMessage(), FileErrors.behind(e));
             return FAILED;
@@ -144,7 +157,9 @@ final class Node {
      * The exit code of a process that a signal ends is the signal's; one that stopped as it was told to ends with 0.
      */
     private void endOfProcess() {
-        if (stop() && !failed) {
+        boolean isClean = stop() && !failed;
+        log.stop();
+        if (isClean) {
             Runtime.getRuntime().halt(0);
         }
     }

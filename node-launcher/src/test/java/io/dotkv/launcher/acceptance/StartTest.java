@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.proto.replication.v1.Consistency;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +52,8 @@ final class StartTest {
     void aStartOnAnEmptyFolderTellsTheBootOnceAndAlarmsNobody(@TempDir Path folder) throws IOException {
         Files.createDirectory(folder.resolve("n1"));
         try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder)) {
-            List<String> lines = node.start().awaitServing().logLines();
+            assertThat(node.start().awaitServing().stop()).isZero();
+            List<String> lines = node.logLines();
             assertThat(lines.stream().filter(line -> line.contains("actor 1.1")))
                     .hasSize(1);
             assertThat(lines).noneMatch(line -> line.contains("WARN") || line.contains("had access"));
@@ -83,6 +85,24 @@ final class StartTest {
                     Files.copy(file, target);
                 }
             }
+        }
+    }
+
+    @Test
+    void aNodeServesAndStopsAlthoughNobodyReadsItsLog(@TempDir Path folder) throws Exception {
+        String pipe = folder.resolve("n1.log").toString();
+        assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+        try (RandomAccessFile _ = new RandomAccessFile(pipe, "rw");
+                RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder, "--engine=memory")) {
+            node.startWith("--slow-request-ms=0", "--slow-logs-per-second=10000");
+            Calls.await(Duration.ofMinutes(3), "the node serves", node::serves);
+
+            // Their lines fill the pipe twice.
+            for (int put = 0; put < 700; put++) {
+                Calls.put(node, "key", "value", "", Consistency.ONE);
+            }
+
+            assertThat(node.stop()).isZero();
         }
     }
 }

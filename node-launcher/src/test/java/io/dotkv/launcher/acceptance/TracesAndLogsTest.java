@@ -106,6 +106,9 @@ final class TracesAndLogsTest {
     }
 
     private JsonObject logged(String text) {
+        Until.isTrue(
+                "the line is written",
+                () -> n1.logLines().stream().anyMatch(line -> line.contains(text) && line.endsWith("}")));
         return JsonParser.parseString(n1.logLines().stream()
                         .filter(line -> line.contains(text))
                         .findFirst()
