@@ -15,8 +15,9 @@ import java.util.function.LongSupplier;
 /**
  * The connections that others have made to this node; never more than a bound.
  *
- * <p>At the bound, new connections take the places of those of clients that have been idle longest, if that is at least
- * five seconds; else they are refused. Connections of other nodes, and those with a call under way, are not closed.
+ * <p>At the bound, new connections take the places of those that have not authenticated within five seconds, and then
+ * of those of clients that have been idle longest, if that is at least five seconds; else they are refused. Connections
+ * of other nodes, and those of clients with a call under way, are not closed.
  *
  * <p>Threading: any thread; connections are taken on one at a time.
  */
@@ -29,6 +30,12 @@ public final class Connections {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /**
+     * For each MiB of network memory, which is an eighth of all. A connection takes 8 kB of the heap, and 20 kB in all
+     * with TLS, so they take a fifth of either.
+     */
+    private static final int PER_NETWORK_MIB = 80;
+
     private final int bound;
     private final LongSupplier nanoTime;
     private final Set<OpenConnection> open = ConcurrentHashMap.newKeySet();
@@ -36,12 +43,20 @@ public final class Connections {
     private final Multiset<InetAddress> addresses = ConcurrentHashMultiset.create();
     private long lookAgainNanos;
 
+    /** A connection as it was at one moment, so that it does not change while it is sorted. */
+    private record Candidate(OpenConnection connection, boolean isTrusted, long idleNanos) {}
+
     /** None yet, and never more than the bounds. */
     public Connections(int bound, int perAddress, LongSupplier nanoTime) {
         this.perAddress = perAddress;
         this.bound = bound;
         this.nanoTime = nanoTime;
         this.lookAgainNanos = nanoTime.getAsLong();
+    }
+
+    /** The most connections that a node has the files and the memory for. */
+    public static int bound(FileLimits files, long networkBytes) {
+        return (int) Math.min(files.connections(), (networkBytes * PER_NETWORK_MIB) >> 20);
     }
 
     /** Takes a connection, unless there are too many. */
@@ -68,15 +83,19 @@ public final class Connections {
         if (now - lookAgainNanos < 0) {
             return false;
         }
-        List<OpenConnection> idle = open.stream()
-                .filter(connection -> connection.idleNanos(now) >= IDLE_NANOS)
-                .sorted(Comparator.comparingLong((OpenConnection connection) -> connection.idleNanos(now))
-                        .reversed())
+        List<Candidate> idle = open.stream()
+                .map(connection -> new Candidate(connection, connection.isTrusted(), connection.idleNanos(now)))
+                .filter(each -> each.idleNanos >= IDLE_NANOS)
+                .sorted(Comparator.comparing(Candidate::isTrusted).thenComparingLong(each -> -each.idleNanos))
                 .limit(1 + bound / CLOSED_AT_ONCE)
                 .toList();
-        for (OpenConnection connection : idle) {
-            open.remove(connection);
-            connection.leave();
+        for (Candidate each : idle) {
+            open.remove(each.connection);
+            if (each.isTrusted) {
+                each.connection.leave();
+            } else {
+                each.connection.abort();
+            }
         }
         if (idle.isEmpty()) {
             lookAgainNanos = now + PAUSE_NANOS;

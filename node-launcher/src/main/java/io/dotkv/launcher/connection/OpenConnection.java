@@ -35,6 +35,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final SocketAddress from;
     private final LongSupplier nanoTime;
+    private final long openedNanos;
     private volatile long lastReadNanos;
     private volatile boolean peer;
     private final AtomicInteger attempts = new AtomicInteger();
@@ -47,7 +48,8 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.from = channel.remoteAddress();
         this.nanoTime = nanoTime;
-        this.lastReadNanos = nanoTime.getAsLong();
+        this.openedNanos = nanoTime.getAsLong();
+        this.lastReadNanos = openedNanos;
     }
 
     public SocketAddress from() {
@@ -126,8 +128,14 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         peer = true;
     }
 
-    /** How long nothing was read from a client without any call under way; negative when it must not be closed. */
+    /**
+     * How long nothing was read from a client without any call under way; negative when it must not be closed. What a
+     * stranger sends does not count.
+     */
     long idleNanos(long nowNanos) {
+        if (!trusted) {
+            return nowNanos - openedNanos;
+        }
         return peer || hasCalls() ? -1 : nowNanos - lastReadNanos;
     }
 

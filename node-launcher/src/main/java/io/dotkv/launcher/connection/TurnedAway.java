@@ -69,7 +69,7 @@ public final class TurnedAway {
                 .map(count -> count.getKey().words + " " + count.getValue())
                 .collect(Collectors.joining(", "));
         String hint = counts.containsKey(Reason.TOO_MANY)
-                ? "Programs keep many connections; ulimit -n, the files that the process may open, bounds them, and so does --max-connections-per-address."
+                ? "The limits are ulimit -n, --memory-mib and --max-connections-per-address."
                 : "This port speaks gRPC, with TLS if the node has --certs.";
         log.accept("Turned away " + all + (all == 1 ? " connection" : " connections") + " (" + each
                 + "), the last from " + shown(last) + ". " + hint);

@@ -92,7 +92,9 @@ final class NodeServer {
             List<BindableService> services,
             List<ServerStreamTracer.Factory> tracers) {
         this.connections = new Connections(
-                FileLimits.ofProcess().connections(), security.connectionsPerAddress(), System::nanoTime);
+                Connections.bound(FileLimits.ofProcess(), networkBytes),
+                security.connectionsPerAddress(),
+                System::nanoTime);
         this.tls = security.certificates().map(own -> own::server);
         this.names = services.stream()
                 .map(service -> service.bindService().getServiceDescriptor().getName())

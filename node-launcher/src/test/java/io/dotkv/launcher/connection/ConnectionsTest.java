@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class ConnectionsTest {
@@ -29,7 +31,10 @@ class ConnectionsTest {
     private boolean takes(EmbeddedChannel channel) {
         return connections
                 .take(channel)
-                .map(taken -> channel.pipeline().addLast(taken))
+                .map(taken -> {
+                    taken.trust();
+                    return channel.pipeline().addLast(taken);
+                })
                 .isPresent();
     }
 
@@ -100,6 +105,28 @@ class ConnectionsTest {
         client.runPendingTasks();
         assertThat(peer.isOpen()).isTrue();
         assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void aStrangerMakesRoomBeforeAnIdleClientAlthoughItKeepsSending() {
+        EmbeddedChannel client = from(1);
+        takes(client);
+        pass(1);
+        EmbeddedChannel stranger = from(2);
+        stranger.pipeline().addLast(connections.take(stranger).orElseThrow());
+        pass(5);
+        speaks(stranger);
+        assertThat(takes(from(3))).isTrue();
+        client.runPendingTasks();
+        assertThat(stranger.isOpen()).isFalse();
+        assertThat(client.isOpen()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1048576, 512, 5120", "1048576, 1024, 10240", "1048576, 4096, 20000", "1024, 1024, 640"})
+    void theBoundFitsTheFilesAndTheMemory(long files, long memoryMib, int bound) {
+        assertThat(Connections.bound(new FileLimits(files), (memoryMib << 20) / 8))
+                .isEqualTo(bound);
     }
 
     @Test
