@@ -6,6 +6,7 @@ import com.google.gson.GsonBuilder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -54,7 +55,7 @@ final class AuditLog implements AutoCloseable {
         this.path = path;
         this.fileBytes = fileBytes;
         try {
-            append("");
+            append(missingLineEnd());
         } catch (IOException e) {
             throw new IOException("the audit log " + path + " cannot be written", e);
         }
@@ -72,7 +73,7 @@ final class AuditLog implements AutoCloseable {
                 fields.put("dropped", lost);
             }
             try {
-                append(JSON.toJson(fields) + "\n");
+                append((isFailing ? missingLineEnd() : "") + JSON.toJson(fields) + "\n");
                 reported += lost;
                 isFailing = false;
             } catch (IOException e) {
@@ -83,6 +84,18 @@ final class AuditLog implements AutoCloseable {
                 isFailing = true;
             }
         });
+    }
+
+    /** A full disk or a crash can leave a part of a line, which must not damage the next one. */
+    private String missingLineEnd() throws IOException {
+        long length = path.toFile().length();
+        if (length == 0 || length >= fileBytes) {
+            return "";
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            in.skipNBytes(length - 1);
+            return in.read() == '\n' ? "" : "\n";
+        }
     }
 
     /** Opens the file for each line, so that other programs may move or delete it. */

@@ -141,10 +141,14 @@ final class RestoreDrillTest {
                 .isEqualTo("1\n2\n");
     }
 
-    private void restoreBesideLivingData() {
+    private void restoreBesideLivingData() throws IOException {
         assertThat(run(6, "restore --backup 1 " + backups).err()).contains("is of this cluster");
         Path tar = folder.resolve("all.tar");
-        ok("backup create " + tar);
+        // A file cannot be written, as on a full disk.
+        Path obstacle = Files.createDirectories(folder.resolve("all.tar.new/obstacle"));
+        assertThat(run(7, "backup create " + tar).err()).contains(tar + " is incomplete", "--resume");
+        Files.delete(obstacle);
+        ok("backup create --resume " + tar);
         ok("restore --prefix t/ --into copy/ " + tar);
         assertThat(ok("dump --prefix copy/")).isEqualTo(ok("dump --prefix t/").replace("\"t/", "\"copy/"));
         assertThat(ok("strict get copy/{g}a -o raw")).isEqualTo("4");

@@ -43,4 +43,15 @@ class AuditLogTest {
         }
         assertThat(file).hasContent("{\"dropped\":1}");
     }
+
+    @Test
+    void aLineThatWasCutOffDoesNotDamageTheNextOne(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("calls.jsonl"), "{}\n{\"ti");
+        for (int start = 0; start < 2; start++) {
+            try (AuditLog log = new AuditLog(file)) {
+                log.write(new TreeMap<>());
+            }
+        }
+        assertThat(Files.readAllLines(file)).containsExactly("{}", "{\"ti", "{}", "{}");
+    }
 }

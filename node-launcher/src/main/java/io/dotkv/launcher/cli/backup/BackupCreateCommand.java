@@ -1,11 +1,13 @@
 package io.dotkv.launcher.cli.backup;
 
 import io.dotkv.launcher.backup.BackupClient;
+import io.dotkv.launcher.backup.BackupException;
 import io.dotkv.launcher.backup.BackupStore;
 import io.dotkv.launcher.backup.BackupWriter;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.ExitCode;
+import io.dotkv.launcher.cli.format.FileErrors;
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.client.CallFailed;
@@ -74,6 +76,13 @@ final class BackupCreateCommand extends ConsoleCommand {
                 console.say("the backup is incomplete. The same command with --resume continues it.");
             }
             throw failure;
+        } catch (BackupException refusal) {
+            throw refusal;
+        } catch (IOException failure) {
+            throw new IOException(
+                    "the backup in " + path + " is incomplete: " + failure.getMessage() + FileErrors.behind(failure)
+                            + ". The same command with --resume continues it.",
+                    failure);
         }
         BackupTable.print(console, output.form(), List.of(backup));
         return ExitCode.OK;
