@@ -56,6 +56,7 @@ class CanaryTest {
         IGNORES_DELETES,
         ALTERS_VALUES,
         TIMES_OUT,
+        THROWS,
         DOWN
     }
 
@@ -93,6 +94,9 @@ class CanaryTest {
 
         @Override
         public CompletionStage<ReadResult> read(Operation.Read read) {
+            if (fault == Fault.THROWS) {
+                return CompletableFuture.failedFuture(new IllegalStateException("planted"));
+            }
             List<Leaf> live = rows.getOrDefault(read.key(), List.of()).stream()
                     .filter(leaf -> !leaf.isExpiredAt(time.wallMillis()))
                     .toList();
@@ -172,7 +176,7 @@ class CanaryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"TIMES_OUT", "DOWN"})
+    @CsvSource({"TIMES_OUT", "THROWS", "DOWN"})
     void unknownOutcomesAndOutagesBeyondTheExpiryAreNoViolations(Fault failure) {
         run(Fault.NONE, 15);
         run(failure, 8_000);

@@ -49,6 +49,7 @@ final class ClockPoller {
     private Map<PartitionId, Source> earlier = Map.of();
     private long changes;
     private long plannedNanos;
+    private long comparedNanos;
     private boolean isTicking;
 
     /** The replica that serves a partition, and its clock a moment ago. */
@@ -59,6 +60,7 @@ final class ClockPoller {
     ClockPoller(RequestPorts port, Scheduler scheduler) {
         this.port = port;
         this.scheduler = scheduler;
+        this.comparedNanos = port.clock().monotonicNanos();
     }
 
     /** Any thread. */
@@ -103,6 +105,9 @@ final class ClockPoller {
         isTicking = !wanted.isEmpty();
         if (!isTicking || port.clock().monotonicNanos() - plannedNanos >= PLAN_NANOS) {
             plan();
+        }
+        // Watches that open or close put the next plan off, so this has a time of its own.
+        if (!isTicking || port.clock().monotonicNanos() - comparedNanos >= PLAN_NANOS) {
             closeGaps();
         }
         plan.forEach((replica, partitions) -> {
@@ -131,6 +136,7 @@ final class ClockPoller {
         });
         behind.forEach(port.onUnconfirmed());
         earlier = new TreeMap<>(sources);
+        comparedNanos = port.clock().monotonicNanos();
     }
 
     private void plan() {

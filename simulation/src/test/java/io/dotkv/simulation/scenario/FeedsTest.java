@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.Consistency;
 import io.dotkv.replication.ContextToken;
 import io.dotkv.replication.Operation;
@@ -16,15 +17,20 @@ import io.dotkv.replication.paxos.Result;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.Mutation;
+import io.dotkv.storage.RowPage;
+import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.feed.FeedFilter;
 import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.feed.KeyChange;
 import io.dotkv.storage.feed.Retention;
 import io.dotkv.storage.local.StorageSettings;
+import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -39,8 +45,16 @@ class FeedsTest {
     private static final FeedFilter EVENTS = new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false);
 
     private final StorageSettings usual = Setup.of(3).storage();
+    private final Map<NodeId, Engine> engines = new TreeMap<>();
     private final SimulatedCluster c = SimulatedCluster.of(Setup.of(3)
             .withLateNodes(1)
+            .with(new FaultHooks() {
+                @Override
+                public Engine engine(NodeId node, Engine simulated) {
+                    engines.put(node, simulated);
+                    return simulated;
+                }
+            })
             .with(usual.with(usual.replicas()
                     .with(new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, 600_000L)), 80_000)))));
     private final ScriptedNode n1 = c.node("n1");
@@ -159,15 +173,51 @@ class FeedsTest {
     }
 
     @Test
+    void aDamagedRecordIsRepairedAlthoughNoConsumerReadsIt() {
+        n1.put("k", "v");
+        Key record = n1.rows(Key.RESERVED).getFirst().key();
+        Engine.Batch damage = new Engine.Batch();
+        damage.put(new EngineKeys(c.partitionOf("k")).row(record), new byte[] {7});
+        Objects.requireNonNull(engines.get(n1.id())).write(damage, true);
+        c.pass(10 * SECOND);
+        assertThat(n1.rows(Key.RESERVED)).hasSize(1);
+    }
+
+    private void putForASecond() {
+        long nowMillis = n1.machine().clock().wallMillis();
+        Mutation<ContextToken> put = new Mutation.Replace<>(
+                Optional.of(Bytes.EMPTY), Optional.empty(), nowMillis + 1_000, Mutation.Expected.ANYTHING);
+        c.await(n1.replication()
+                .write(new Operation.Write(Key.of("k"), put, Consistency.ALL, "at " + nowMillis, n1.deadlineNanos())));
+    }
+
+    /** The event of an expiry is not pushed, so the next write of its replica is behind a gap at the others. */
+    @Test
+    void aGapIsClosedSoonAlthoughWatchesComeAndGo() {
+        for (int round = 0; round < 10; round++) {
+            putForASecond();
+            int records = n1.rows(Key.RESERVED).size();
+            while (n1.rows(Key.RESERVED).size() == records) {
+                c.pass(SECOND / 10);
+            }
+            try (Feed _ = open("n2", EVENTS, new Watch.FromNow())) {
+                n1.put("k", "v");
+                List<RowPage.KeyedRow> written = n1.rows(Key.RESERVED);
+                for (int turn = 0; turn < 15; turn++) {
+                    open("n2", EVENTS, new Watch.FromNow()).close();
+                    c.pass(SECOND / 5);
+                }
+                assertThat(c.node("n2").rows(Key.RESERVED))
+                        .extracting(RowPage.KeyedRow::key)
+                        .containsAll(written.stream().map(RowPage.KeyedRow::key).toList());
+            }
+        }
+    }
+
+    @Test
     void anExpiryIsAnEventOfTheHistory() {
         resume("n1", EVENTS);
-        Mutation<ContextToken> put = new Mutation.Replace<>(
-                Optional.of(Bytes.EMPTY),
-                Optional.empty(),
-                n1.machine().clock().wallMillis() + 1_000,
-                Mutation.Expected.ANYTHING);
-        c.await(n1.replication()
-                .write(new Operation.Write(Key.of("k"), put, Consistency.ALL, "id", n1.deadlineNanos())));
+        putForASecond();
         c.pass(60 * SECOND);
         assertThat(resume("n2", EVENTS)).extracting(KeyChange::isExpiry).startsWith(false, true);
     }

@@ -98,6 +98,7 @@ public final class LocalStorage implements Storage {
         for (int index = 0; index < settings.threads().shards(); index++) {
             ShardDriver driver = environment.workers().shardDriver("dotkv-shard-" + index);
             shards.add(new Shard(engine, settings.shards(), engineHealth, environment.clock(), driver));
+            shards.getLast().onDamage(quarantine::note);
         }
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));

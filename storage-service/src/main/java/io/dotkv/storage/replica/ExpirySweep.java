@@ -12,6 +12,7 @@ import io.dotkv.storage.strict.KeySpace;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 
 /**
  * Removes the leaves of a replica that have expired. This needs no event and leaves no tombstone: every replica does
@@ -60,7 +61,7 @@ public final class ExpirySweep {
      *
      * @param passedMillis a time that has passed for a majority of the replicas
      */
-    int sweep(Actor own, long nowMillis, long passedMillis, int limit) {
+    int sweep(Actor own, long nowMillis, long passedMillis, int limit, Consumer<Key> onDamage) {
         // While more rows expire, their writes cause compactions. After the last ones nothing else would.
         if (removed >= MANY_ROWS && index.isEmpty()) {
             removed = 0;
@@ -84,6 +85,7 @@ public final class ExpirySweep {
             try {
                 againMillis = expire(own, mark.key(), nowMillis, passedMillis);
             } catch (DamagedRowException e) {
+                onDamage.accept(e.key());
                 againMillis = passedMillis + RETRY_MILLIS;
             }
             index.move(mark.key(), mark.millis(), againMillis);

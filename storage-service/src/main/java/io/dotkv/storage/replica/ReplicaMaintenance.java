@@ -2,12 +2,14 @@ package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.EventLog;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,16 +146,18 @@ public final class ReplicaMaintenance {
 
     /**
      * Stages the removal of expired values and excess history, for about so many rows. Returns how many it looked at.
+     *
+     * @param onDamage is told of the damaged rows that it meets, since nobody else may ever read them
      */
-    public int expire(long wallMillis, int limit) {
+    public int expire(long wallMillis, int limit, Consumer<Key> onDamage) {
         Actor own = agreed.own();
         if (own == null || !catchUp.isVoting() || isRetired(own)) {
             return 0;
         }
         int spent = rows.staging().isEmpty()
-                ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit)
+                ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit, onDamage)
                 : 0;
-        return spent + sweeps.expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit);
+        return spent + sweeps.expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit, onDamage);
     }
 
     /** A consumer reads the log. Any thread. */

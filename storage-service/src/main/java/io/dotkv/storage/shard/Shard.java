@@ -3,6 +3,7 @@ package io.dotkv.storage.shard;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.HybridClock;
 import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.Refusal;
 import io.dotkv.storage.engine.Engine;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +81,11 @@ public final class Shard {
     /** Sets who is told the number of tasks of each batch, on the thread of the shard. */
     public void onCommit(IntConsumer listener) {
         onCommit = listener;
+    }
+
+    /** Sets who is told of the damaged rows that upkeep meets, on the thread of the shard. */
+    public void onDamage(Consumer<Key> listener) {
+        upkeep.onDamage(listener);
     }
 
     /** Replaces the replicas that get upkeep. */

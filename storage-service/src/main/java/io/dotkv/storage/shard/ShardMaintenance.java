@@ -1,10 +1,12 @@
 package io.dotkv.storage.shard;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.replica.Replica;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The background work of a shard for its replicas, in small portions so that no write waits long: it strips residual
@@ -20,12 +22,17 @@ final class ShardMaintenance {
 
     private final Clock clock;
     private volatile List<Replica> replicas = List.of();
+    private volatile Consumer<Key> onDamage = _ -> {};
     private long dueNanos;
     private int from;
 
     ShardMaintenance(Clock clock) {
         this.clock = clock;
         this.dueNanos = clock.monotonicNanos() + INTERVAL_NANOS;
+    }
+
+    void onDamage(Consumer<Key> listener) {
+        onDamage = listener;
     }
 
     void own(Collection<Replica> owned) {
@@ -70,7 +77,9 @@ final class ShardMaintenance {
         int unexpired = EXPIRY_ROWS;
         for (int turn = 0; turn < owned.size() && unexpired > 0; turn++) {
             Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
-            unexpired -= replica.isAbandoned() ? 0 : replica.maintenance().expire(clock.wallMillis(), unexpired);
+            if (!replica.isAbandoned()) {
+                unexpired -= replica.maintenance().expire(clock.wallMillis(), unexpired, onDamage);
+            }
         }
         return new Portion(owned, left <= 0 || unexpired <= 0);
     }

@@ -23,6 +23,7 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +79,9 @@ public final class HistorySweep {
      * Stages a portion of about so many rows. Returns how many it looked at.
      *
      * @param isEverywhere whether all replicas have some events
+     * @param onDamage is told of a damaged row, which holds the sweep up until it is repaired
      */
-    public int sweep(Actor own, Predicate<DotSet> isEverywhere, int limit) {
+    public int sweep(Actor own, Predicate<DotSet> isEverywhere, int limit, Consumer<Key> onDamage) {
         if (maxBytes == 0) {
             return 0;
         }
@@ -89,7 +91,10 @@ public final class HistorySweep {
                 advance(own, isEverywhere);
             }
             return deletedUpTo == null ? spent : spent + delete(own, deletedUpTo, limit);
-        } catch (DamagedRowException | DamagedDataException | MalformedException e) {
+        } catch (DamagedRowException e) {
+            onDamage.accept(e.key());
+            return 0;
+        } catch (DamagedDataException | MalformedException e) {
             // A scrub reports and repairs it.
             return 0;
         }
