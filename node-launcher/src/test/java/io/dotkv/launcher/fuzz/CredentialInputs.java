@@ -5,27 +5,47 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.kind;
 import static io.dotkv.launcher.fuzz.FuzzSteps.method;
 import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
+import static io.dotkv.launcher.fuzz.FuzzSteps.same;
 
 import com.google.common.base.Suppliers;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import io.dotkv.cluster.register.state.AccessRecord;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.launcher.connection.PlainHttp;
+import io.dotkv.launcher.connection.TurnedAway;
+import io.dotkv.launcher.policy.AccessPolicy;
+import io.dotkv.launcher.policy.PolicyChanges;
 import io.dotkv.launcher.tls.CertificateName;
 import io.dotkv.launcher.tls.PemFiles;
+import io.dotkv.proto.security.v1.Change;
+import io.dotkv.proto.security.v1.Policy;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Targets for what a caller presents before it is known: JWTs, certificates and trace headers. */
+/**
+ * Targets for what a caller presents before it is known: the first bytes of a connection, JWTs, certificates and trace
+ * headers. Also the changes of the policy by which callers are known.
+ */
 final class CredentialInputs {
     private static final Method SUBJECT = method("launcher.security.JwtVerifier", "subject");
     private static final Method TRACE = method("launcher.trace.NodeTracer", "parse");
+    private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     private static final Supplier<Object> VERIFIER = Suppliers.memoize(CredentialInputs::verifier);
 
     private CredentialInputs() {}
@@ -54,11 +74,52 @@ final class CredentialInputs {
                 }
             }
             case 2 -> forged(lines);
+            case 6 -> policy(new MessageInput(rest(input)));
+            case 7 -> firstBytes(rest(input), 1 + ((input[0] & 0xff) >> 3));
             default ->
                 forged(lines.stream()
                         .map(line -> Base64URL.encode(line).toString())
                         .toList());
         }
+    }
+
+    /** Every node can read a policy that a change has made. Otherwise it would refuse all users. */
+    private static void policy(MessageInput source) {
+        Policy policy = Policy.getDefaultInstance();
+        do {
+            Policy after =
+                    PolicyChanges.apply(policy, List.of((Change) source.message(Change.getDefaultInstance())), 0);
+            AccessRecord record = new AccessRecord(1, Bytes.wrap(after.toByteArray()));
+            same(after, () -> ((AccessPolicy) object("launcher.policy.AccessPolicy", record)).message());
+            policy = after;
+        } while (source.next() != 0);
+    }
+
+    /** The server gets all bytes of a connection that begins with the preface of HTTP/2, and none of any other. */
+    private static void firstBytes(byte[] input, int pieceBytes) throws Exception {
+        // It stands for the preface, which the fuzzer would hardly guess.
+        String text = new String(input, StandardCharsets.ISO_8859_1).replace("~", PREFACE);
+        byte[] sent = text.getBytes(StandardCharsets.ISO_8859_1);
+        EmbeddedChannel channel = new EmbeddedChannel();
+        LongSupplier time = () -> 0;
+        channel.pipeline().addLast((ChannelHandler) object(
+                "launcher.connection.FirstBytes",
+                object("launcher.connection.OpenConnection", channel, time),
+                Optional.empty(),
+                new PlainHttp(() -> true),
+                new TurnedAway(_ -> {}, _ -> {})));
+        List<ByteBuf> pieces = new ArrayList<>();
+        for (int at = 0; at < Math.min(sent.length, FuzzTarget.MAX_INPUT_BYTES) && channel.isOpen(); at += pieceBytes) {
+            pieces.add(Unpooled.wrappedBuffer(sent, at, Math.min(pieceBytes, sent.length - at)));
+            channel.writeInbound(pieces.getLast());
+        }
+        StringBuilder passed = new StringBuilder();
+        channel.inboundMessages()
+                .forEach(bytes -> passed.append(((ByteBuf) bytes).toString(StandardCharsets.ISO_8859_1)));
+        channel.finishAndReleaseAll();
+        String written = text.substring(0, Math.min(text.length(), pieces.size() * pieceBytes));
+        same(text.startsWith(PREFACE) ? written : "", passed::toString);
+        same(true, () -> pieces.stream().allMatch(piece -> piece.refCnt() == 0));
     }
 
     private static void forged(List<String> parts) throws Exception {

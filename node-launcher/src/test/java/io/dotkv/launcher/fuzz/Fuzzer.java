@@ -78,6 +78,8 @@ public final class Fuzzer {
                 "--custom_hook_excludes=" + EXCLUDED,
                 "--reproducer_path=" + folder,
                 "-artifact_prefix=" + folder + "/",
+                // Operands of comparisons count as coverage, which reaches the bounds of numbers.
+                "-use_value_profile=" + (budget.toSeconds() > 60 ? 1 : 0),
                 "-max_len=" + FuzzTarget.MAX_INPUT_BYTES,
                 "-timeout=" + Integer.getInteger("dotkv.fuzz.timeout", 60)));
         command.addAll(List.of(options));
