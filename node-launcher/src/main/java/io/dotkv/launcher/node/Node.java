@@ -49,6 +49,7 @@ final class Node {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile boolean failed;
+    private volatile boolean isStopped;
     private boolean serving;
 
     private Node(NodeSettings settings, LogQueue log) throws IOException {
@@ -101,12 +102,19 @@ final class Node {
         }
         Runtime.getRuntime().addShutdownHook(new Thread(node::endOfProcess, "dotkv-stop"));
         settings.parentPid().ifPresent(parent -> ParentWatch.onGone(parent, () -> stopAfter(parent)));
-        if (!node.start()) {
+        boolean isStarted = false;
+        try {
+            isStarted = node.start();
+            if (isStarted) {
+                node.ended.await();
+            }
+        } finally {
+            // A start also fails when a signal stops the node meanwhile.
+            if (!isStarted && !node.stopping.get()) {
+                node.failed = true;
+            }
             node.stop();
-            return FAILED;
         }
-        node.ended.await();
-        node.stop();
         return node.failed ? FAILED : 0;
     }
 
@@ -157,11 +165,9 @@ final class Node {
      * The exit code of a process that a signal ends is the signal's; one that stopped as it was told to ends with 0.
      */
     private void endOfProcess() {
-        boolean isClean = stop() && !failed;
+        stop();
         log.stop();
-        if (isClean) {
-            Runtime.getRuntime().halt(0);
-        }
+        Runtime.getRuntime().halt(failed || !isStopped ? FAILED : 0);
     }
 
     private static void stopAfter(long parent) {
@@ -229,10 +235,10 @@ final class Node {
         ended.countDown();
     }
 
-    /** Stops in order; false when that was begun before. */
-    private boolean stop() {
+    /** Stops in order. A second caller waits for the first, so that a signal does not cut a stop short. */
+    private synchronized void stop() {
         if (!stopping.compareAndSet(false, true)) {
-            return false;
+            return;
         }
         LOG.info("node {} stops", settings.name());
         server.leaveService();
@@ -247,8 +253,8 @@ final class Node {
         close();
         ports.close();
         LOG.info("node {} has stopped", settings.name());
+        isStopped = true;
         ended.countDown();
-        return true;
     }
 
     /** A disk that fails at the end is one more reason to say so, and none to leave the rest open. */
