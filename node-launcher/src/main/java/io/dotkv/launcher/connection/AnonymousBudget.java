@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * Limits the time that the event loops spend on connections that have not authenticated yet: a twentieth for each
  * address, and less while all together take more than a tenth. This gives nodes and users priority during a flood.
- * Received bytes count as time, which bounds the memory too.
+ * Received bytes count as time.
  *
  * <p>Each address has a virtual clock, as in the generic cell rate algorithm. Threading: any thread.
  */

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the {@link AnonymousBudget} to one connection, and closes it after half a minute. It is removed when the
- * connection authenticates.
+ * Applies the {@link AnonymousBudget} and the {@link AnonymousMemory} to one connection, and closes it after half a
+ * minute. It is removed when the connection authenticates.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -24,12 +24,14 @@ final class AnonymousThrottle extends ChannelDuplexHandler {
     private static final long LIFETIME_SECONDS = 30;
 
     private final AnonymousBudget budget;
+    private final AnonymousMemory memory;
     private final OpenConnection connection;
     private long chargedNanos;
     private long waitNanos;
     private @Nullable ScheduledFuture<?> end;
 
-    AnonymousThrottle(AnonymousBudget budget, OpenConnection connection) {
+    AnonymousThrottle(AnonymousBudget budget, AnonymousMemory memory, OpenConnection connection) {
+        this.memory = memory;
         this.budget = budget;
         this.connection = connection;
         charge(ACCEPT_NANOS);
@@ -48,7 +50,14 @@ final class AnonymousThrottle extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        long bytes = ((ByteBuf) message).readableBytes();
+        ByteBuf buffer = (ByteBuf) message;
+        if (memory.isFull()) {
+            buffer.release();
+            connection.abort();
+            return;
+        }
+        long bytes = buffer.readableBytes();
+        long capacity = buffer.capacity();
         long begin = System.nanoTime();
         context.fireChannelRead(message);
         if (connection.isTrusted()) {
@@ -57,6 +66,9 @@ final class AnonymousThrottle extends ChannelDuplexHandler {
             context.pipeline().remove(this);
         } else {
             charge(Math.min(MAX_READ_NANOS, System.nanoTime() - begin) + bytes * BYTE_NANOS);
+            if (!context.isRemoved()) {
+                memory.add(connection, capacity);
+            }
             pause(context);
         }
     }
@@ -81,6 +93,7 @@ final class AnonymousThrottle extends ChannelDuplexHandler {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
+        memory.release(connection);
         if (end != null) {
             end.cancel(false);
         }

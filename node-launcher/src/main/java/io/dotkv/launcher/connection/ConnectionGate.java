@@ -16,6 +16,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AnonymousBudget budget = new AnonymousBudget(System::nanoTime);
+    private final AnonymousMemory memory;
     private final Optional<Supplier<SslContext>> tls;
     private final Connections connections;
     private final TurnedAway turnedAway;
@@ -27,9 +28,15 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
      * @param turnedAway counts those that are refused
      * @param plainHttp answers those that speak HTTP/1
      * @param tls the newest certificates, if the node has any
+     * @param anonymousBytes of the buffers of all connections that have not authenticated
      */
     public ConnectionGate(
-            Connections connections, TurnedAway turnedAway, PlainHttp plainHttp, Optional<Supplier<SslContext>> tls) {
+            Connections connections,
+            TurnedAway turnedAway,
+            PlainHttp plainHttp,
+            Optional<Supplier<SslContext>> tls,
+            long anonymousBytes) {
+        this.memory = new AnonymousMemory(anonymousBytes);
         this.tls = tls;
         this.connections = connections;
         this.turnedAway = turnedAway;
@@ -46,9 +53,9 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
             return;
         }
         OpenConnection connection = taken.get();
-        channel.pipeline().addLast(connection);
+        channel.pipeline().addLast(connection, connections.onNoMemory());
         if (tls.isPresent()) {
-            channel.pipeline().addLast(new AnonymousThrottle(budget, connection));
+            channel.pipeline().addLast(new AnonymousThrottle(budget, memory, connection));
         } else {
             connection.trust();
         }

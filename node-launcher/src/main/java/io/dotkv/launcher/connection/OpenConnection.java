@@ -136,7 +136,12 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         if (!trusted) {
             return nowNanos - openedNanos;
         }
-        return peer || hasCalls() ? -1 : nowNanos - lastReadNanos;
+        return isUnused() ? nowNanos - lastReadNanos : -1;
+    }
+
+    /** Whether it is that of a client, and has no call under way. */
+    boolean isUnused() {
+        return !peer && !hasCalls();
     }
 
     private boolean hasCalls() {
@@ -145,7 +150,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Tells the client to connect anew, and closes; a call that has begun meanwhile is finished before. */
-    void leave() {
+    private void leave() {
         channel.eventLoop().execute(() -> {
             var _ = channel.close();
         });

@@ -102,7 +102,7 @@ final class NodeServer {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .bossEventLoopGroup(loops.workers())
                 .workerEventLoopGroup(loops.workers())
-                .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers()))
+                .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers(), networkBytes / 8))
                 .protocolNegotiator(watched)
                 .directExecutor()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -142,13 +142,17 @@ final class NodeServer {
         return ProtoReflectionService.newInstance();
     }
 
-    private ServerChannel guarded(ServerChannel channel, ScheduledExecutorService timer) {
+    private ServerChannel guarded(ServerChannel channel, ScheduledExecutorService timer, long anonymousBytes) {
         Executor inAMinute = task -> {
             var _ = timer.schedule(task, 1, TimeUnit.MINUTES);
         };
         channel.pipeline()
                 .addLast(new ConnectionGate(
-                        connections, new TurnedAway(LOG::warn, inAMinute), new PlainHttp(() -> serving), tls));
+                        connections,
+                        new TurnedAway(LOG::warn, inAMinute),
+                        new PlainHttp(() -> serving),
+                        tls,
+                        anonymousBytes));
         return channel;
     }
 

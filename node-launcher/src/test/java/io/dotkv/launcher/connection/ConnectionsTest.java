@@ -2,10 +2,16 @@ package io.dotkv.launcher.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +126,74 @@ class ConnectionsTest {
         client.runPendingTasks();
         assertThat(stranger.isOpen()).isFalse();
         assertThat(client.isOpen()).isTrue();
+    }
+
+    @Test
+    void manyNewStrangersOfOneAddressMakeRoomButAFewDoNot() {
+        for (int bound : new int[] {8, 9}) {
+            Connections full = new Connections(bound, 100, now::get);
+            for (int port = 1; port <= bound; port++) {
+                assertThat(full.take(from(port))).isPresent();
+            }
+            assertThat(full.take(from(100)).isPresent()).isEqualTo(bound == 9);
+        }
+    }
+
+    @Test
+    void aClientThatIgnoresTheRequestToLeaveIsClosedWhenMoreRoomIsNeeded() {
+        EmbeddedChannel staying = from(1);
+        takes(staying);
+        staying.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void close(ChannelHandlerContext context, ChannelPromise promise) {
+                // As the transport does while a call runs.
+            }
+        });
+        pass(1);
+        takes(from(2));
+        pass(5);
+        takes(from(3));
+        staying.runPendingTasks();
+        assertThat(staying.isOpen()).isTrue();
+        takes(from(4));
+        assertThat(staying.isOpen()).isFalse();
+    }
+
+    @Test
+    void theStrangersWithTheLargestBuffersAreClosedAtTheLimit() {
+        AnonymousMemory memory = new AnonymousMemory(100_000);
+        AnonymousBudget budget = new AnonymousBudget(now::get);
+        List<EmbeddedChannel> strangers = new ArrayList<>();
+        for (int capacity : new int[] {2_000, 64_000, 32_000, 32_000, 32_000}) {
+            EmbeddedChannel channel = from(1);
+            OpenConnection connection = new OpenConnection(channel, now::get);
+            channel.pipeline().addLast(connection, new AnonymousThrottle(budget, memory, connection));
+            channel.writeInbound(Unpooled.buffer(capacity).writeByte(1));
+            strangers.add(channel);
+        }
+        assertThat(strangers).extracting(EmbeddedChannel::isOpen).containsExactly(true, false, true, true, true);
+    }
+
+    @Test
+    void theBuffersOfAClosedStrangerCountUntilTheyAreFreed() {
+        AnonymousMemory memory = new AnonymousMemory(100_000);
+        OpenConnection stranger = new OpenConnection(from(1), now::get);
+        memory.add(stranger, 200_001);
+        assertThat(memory.isFull()).isTrue();
+        memory.release(stranger);
+        assertThat(memory.isFull()).isFalse();
+    }
+
+    @Test
+    void aReadWithoutMemoryClosesTheClientsWithoutACall() {
+        EmbeddedChannel peer = from(1);
+        EmbeddedChannel client = from(2);
+        takes(peer);
+        takes(client);
+        peer.pipeline().get(OpenConnection.class).isOfPeer();
+        peer.pipeline().addLast(connections.onNoMemory()).fireExceptionCaught(new OutOfMemoryError("planted"));
+        assertThat(client.isOpen()).isFalse();
+        assertThat(peer.isOpen()).isTrue();
     }
 
     @ParameterizedTest
