@@ -2,14 +2,17 @@ package io.dotkv.launcher.connection;
 
 import java.net.InetAddress;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * Limits the time that the event loops spend on connections that have not authenticated yet: a twentieth for each
  * address, and less while all together take more than a tenth. This gives nodes and users priority during a flood.
- * Received bytes count as time.
+ * Received bytes count as time. An address from which somebody has authenticated keeps its twentieth, so that nodes and
+ * clients can connect again during a flood from others.
  *
  * <p>Each address has a virtual clock, as in the generic cell rate algorithm. Threading: any thread.
  */
@@ -22,6 +25,7 @@ final class AnonymousBudget {
 
     private final LongSupplier nanoTime;
     private final Map<InetAddress, Long> clocks = new HashMap<>();
+    private final SequencedSet<InetAddress> known = new LinkedHashSet<>();
     private long countedNanos;
     private long recentNanos;
     private long busy = 1;
@@ -29,6 +33,18 @@ final class AnonymousBudget {
     AnonymousBudget(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.countedNanos = nanoTime.getAsLong();
+    }
+
+    /** A connection from this address has authenticated. */
+    synchronized void remember(InetAddress address) {
+        known.addLast(address);
+        if (known.size() > MAX_ADDRESSES) {
+            known.removeFirst();
+        }
+    }
+
+    synchronized boolean isKnown(InetAddress address) {
+        return known.contains(address);
     }
 
     /** Counts work, or returns it if it is negative; how long the address has to wait, in nanoseconds. */
@@ -41,7 +57,8 @@ final class AnonymousBudget {
             recentNanos = 0;
         }
         recentNanos += workNanos;
-        long ahead = Math.max(0, clocks.getOrDefault(address, now) - now) + workNanos * SHARE * busy;
+        long ahead = Math.max(0, clocks.getOrDefault(address, now) - now)
+                + workNanos * SHARE * (isKnown(address) ? 1 : busy);
         if (clocks.size() < MAX_ADDRESSES || clocks.containsKey(address)) {
             clocks.put(address, now + ahead);
         }

@@ -51,7 +51,7 @@ final class AnonymousThrottle extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf buffer = (ByteBuf) message;
-        if (memory.isFull()) {
+        if (memory.isFull() && !budget.isKnown(connection.address())) {
             buffer.release();
             connection.abort();
             return;
@@ -62,6 +62,7 @@ final class AnonymousThrottle extends ChannelDuplexHandler {
         context.fireChannelRead(message);
         if (connection.isTrusted()) {
             charge(-chargedNanos);
+            budget.remember(connection.address());
             context.channel().config().setAutoRead(true);
             context.pipeline().remove(this);
         } else {

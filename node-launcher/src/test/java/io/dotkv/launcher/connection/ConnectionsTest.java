@@ -222,4 +222,18 @@ class ConnectionsTest {
         pass(10);
         assertThat(budget.charge(flooding, 0)).isZero();
     }
+
+    @Test
+    void aFloodFromManyAddressesDoesNotSlowOneThatHasAuthenticated() {
+        AnonymousBudget budget = new AnonymousBudget(now::get);
+        InetAddress peer = InetAddress.ofLiteral("192.0.2.1");
+        budget.remember(peer);
+        for (int round = 0; round < 4; round++) {
+            var _ = budget.charge(InetAddress.ofLiteral("192.0.2.2"), 500_000_000);
+            pass(2);
+        }
+        assertThat(budget.charge(peer, 20_000_000)).isZero();
+        assertThat(budget.charge(InetAddress.ofLiteral("192.0.2.3"), 20_000_000))
+                .isPositive();
+    }
 }
