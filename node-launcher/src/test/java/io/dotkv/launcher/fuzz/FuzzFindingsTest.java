@@ -12,6 +12,7 @@ import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
@@ -85,5 +86,18 @@ class FuzzFindingsTest {
                 HexFormat.of().parseHex("0102016101" + id + "a3a3a3a30210aaa2029c78bb360004f4423394edb5d62b000000");
 
         assertThatThrownBy(() -> StoredInputs.register(input)).hasMessage("a text is not UTF-8");
+    }
+
+    @Test
+    void aNegativeVersionOfAFallbackIsMalformed() {
+        byte[] input = Base64.getMimeDecoder().decode("""
+        AwMAq6urq6urq6urq6qrq6urqyAAAAAAAgAAAQAAAAAAAAAAAAAAAAAAAAQAAAAAAAAAAAQEAgFiAgEDJAMAAAAAAAAAAAAAAAAA
+        AAAAAAEBAAFjAwEDYy0wAAAAAAMAAAAoAAAAAAAAAAABA2EtMQABAgMBAgMDAgMBAwMBAgMBAgMDAWEBA2EtMgFiAQNiLTEBYwED
+        Yy0xAAAAAwABqoqGPQECxKeS3OuN2v/wAQ==
+        """);
+
+        assertThatThrownBy(() -> StoredInputs.register(input))
+                .isInstanceOf(MalformedException.class)
+                .hasMessageContaining("is a fallback since version -");
     }
 }

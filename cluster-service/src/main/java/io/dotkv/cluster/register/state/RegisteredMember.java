@@ -33,6 +33,9 @@ public record RegisteredMember(
         if (number < 1 || boot < 0) {
             throw new IllegalArgumentException("member " + node + " has number " + number + " and boot " + boot);
         }
+        if (fallback < 0) {
+            throw new IllegalArgumentException("member " + node + " is a fallback since version " + fallback);
+        }
     }
 
     /** A member that has no boot yet. */
