@@ -2,6 +2,7 @@ package io.dotkv.cluster;
 
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,6 +21,11 @@ import java.util.OptionalInt;
 public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement, List<Member> members) {
     public ClusterView {
         members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
+    }
+
+    /** The node that sees it. */
+    public NodeIdentity identity() {
+        return new NodeIdentity(agreement.map(Agreement::clusterId).orElse(""), self.name());
     }
 
     /** The member of that name, if it is known. */

@@ -3,6 +3,7 @@ package io.dotkv.gossip;
 import io.dotkv.gossip.rumour.Rumour;
 import io.dotkv.gossip.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Subscription;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,15 @@ public interface Gossip {
     /** The peers to which rumours go. */
     CompletionStage<List<Peer>> peers();
 
-    /** Replaces the peers. The node itself, if it is among them, is left out. */
-    CompletionStage<Void> setPeers(List<Peer> peers);
+    /**
+     * Replaces the peers. The node itself, if it is among them, is left out.
+     *
+     * @param self the node that the layer works for; its peers are the nodes of their names in the same cluster
+     */
+    CompletionStage<Void> setPeers(NodeIdentity self, List<Peer> peers);
+
+    /** The same for a layer that belongs to no cluster. It gossips with whoever is at the addresses. */
+    default CompletionStage<Void> setPeers(List<Peer> peers) {
+        return setPeers(NodeIdentity.UNKNOWN, peers);
+    }
 }

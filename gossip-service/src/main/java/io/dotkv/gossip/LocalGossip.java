@@ -4,6 +4,7 @@ import io.dotkv.gossip.rumour.Rumour;
 import io.dotkv.gossip.rumour.RumourLimits;
 import io.dotkv.gossip.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Subscription;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public final class LocalGossip implements Gossip, AutoCloseable {
     private boolean started;
     private boolean roundDue;
     private volatile boolean closed;
+    private volatile NodeIdentity identity = NodeIdentity.UNKNOWN;
 
     private record Listener(String topic, Consumer<Rumour> consumer, AtomicBoolean cancelled) {}
 
@@ -166,13 +168,19 @@ public final class LocalGossip implements Gossip, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Void> setPeers(List<Peer> peers) {
+    public CompletionStage<Void> setPeers(NodeIdentity self, List<Peer> peers) {
         List<Peer> copy = List.copyOf(peers);
         return call(() -> {
                     epidemic.setPeers(copy);
+                    identity = self;
                     return true;
                 })
                 .thenAccept(done -> {});
+    }
+
+    /** The node that it works for, as it was told with its peers. */
+    public NodeIdentity identity() {
+        return identity;
     }
 
     /** Takes an exchange from a peer and answers it. */

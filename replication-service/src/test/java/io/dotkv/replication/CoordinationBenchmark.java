@@ -57,7 +57,7 @@ final class CoordinationBenchmark {
                 LocalReplication replication = new LocalReplication(
                         new FixedCluster(256, NODES),
                         Optional.of(new InstantStorage()),
-                        member -> Optional.of(INSTANT.get(NODES.indexOf(member.node()))),
+                        (_, member) -> Optional.of(INSTANT.get(NODES.indexOf(member.node()))),
                         member -> {},
                         new ReplicationPorts(
                                 new SystemClock(),

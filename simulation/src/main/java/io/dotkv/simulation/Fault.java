@@ -32,6 +32,10 @@ enum Fault {
     LOST_DISK,
     /** A disk comes back as it was some time ago, or the engine's files alone do. */
     OLD_DISK,
+    /** Two nodes are killed, and each comes back at the address of the other. */
+    SWAPPED_ADDRESSES,
+    /** A node is killed and comes back elsewhere, and a node of another cluster gets its address. */
+    STRANGER,
     /** A member is told to leave for good. */
     LEAVE,
     /** A member is stopped, and removed by another. */
@@ -40,6 +44,11 @@ enum Fault {
     /** Whether what a disk was told to keep may be gone afterwards. */
     boolean losesData() {
         return this == POWER_LOSS || this == LOST_DISK || this == OLD_DISK;
+    }
+
+    /** Whether an address goes to another node. */
+    boolean handsOverAnAddress() {
+        return this == SWAPPED_ADDRESSES || this == STRANGER;
     }
 
     /** Whether a member goes for good. */

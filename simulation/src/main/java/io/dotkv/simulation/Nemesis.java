@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Injects faults. Each kind of fault of a run's {@link RunProfile} starts at random times, and ends after a while. */
 final class Nemesis {
     private final World world;
     private final RandomSource random;
     private final Map<String, SimulatedDisk.Copy> copies = new TreeMap<>();
+    private @Nullable Stranger stranger;
     private int idleStruck;
 
     Nemesis(World world) {
@@ -25,6 +27,15 @@ final class Nemesis {
     }
 
     void begin() {
+        if (world.shape().faults().containsKey(Fault.STRANGER)) {
+            stranger = new Stranger(
+                    world,
+                    world.founders()
+                            .get(random.nextInt(world.founders().size()))
+                            .id(),
+                    random.fork());
+            stranger.begin();
+        }
         world.shape().faults().forEach(this::later);
         if (!world.shape().layout().kinds().isEmpty()) {
             new LayoutOperator(world).begin();
@@ -75,8 +86,27 @@ final class Nemesis {
             case POWER_LOSS -> damage(node, SimulatedDisk::losePower);
             case LOST_DISK -> damage(node, SimulatedDisk::lose);
             case OLD_DISK -> putBackOldDisk(node);
+            case SWAPPED_ADDRESSES -> swapAddresses(node, anyNode());
+            case STRANGER -> letStrangerIn(node);
             case LEAVE -> takeOut(node, operator()::retire);
             case REMOVE -> takeOut(node, operator()::remove);
+        }
+    }
+
+    private void swapAddresses(SimulatedNode one, SimulatedNode other) {
+        one.kill();
+        other.kill();
+        world.network().swapAddresses(one.host(), other.host());
+        world.trace().event(one.id().name(), "has the address " + one.host().address() + " of " + other.host());
+    }
+
+    /** Not while a node looks for its cluster: one without data joins whichever answers at a seed. */
+    private void letStrangerIn(SimulatedNode node) {
+        boolean allHaveJoined = world.nodes().stream()
+                .filter(SimulatedNode::isUp)
+                .allMatch(each -> each.view().flatMap(ClusterView::agreement).isPresent());
+        if (stranger != null && stranger.hasData() && allHaveJoined) {
+            swapAddresses(node, stranger.node());
         }
     }
 

@@ -2,6 +2,7 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.replication.ports.ReplicationSettings;
 import io.dotkv.replication.ports.ScrubSettings;
 import io.dotkv.simulation.machine.NetworkProfile;
@@ -162,12 +163,16 @@ public record RunProfile(
 
     private static Map<Fault, Long> faults(RandomSource random, RunOptions options) {
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
+        long digits = 0;
         for (Fault fault : Fault.values()) {
             if (fault.takesMembersOut()) {
                 continue;
             }
-            boolean comes = random.nextInt(5) < 2;
-            long eachNanos = between(random, 800, 15_000) * MILLI;
+            // From the digits that were drawn for the others: a seed keeps its meaning.
+            RandomSource source = fault.handsOverAnAddress() ? new SeededRandom(digits) : random;
+            boolean comes = source.nextInt(5) < (fault.handsOverAnAddress() ? 1 : 2);
+            long eachNanos = between(source, 800, 15_000) * MILLI;
+            digits = 31 * digits + eachNanos;
             if (comes && (options.dataLoss() || !fault.losesData())) {
                 faults.put(fault, eachNanos);
             }

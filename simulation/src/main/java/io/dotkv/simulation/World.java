@@ -53,7 +53,7 @@ public final class World implements SimulationContext {
     private final History history;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
-    private final List<String> seeds = new ArrayList<>();
+
     private final InvariantMonitor invariants;
     private final RetryCounter retries = new RetryCounter();
     private final DepartedNodes departures = new DepartedNodes();
@@ -84,7 +84,6 @@ public final class World implements SimulationContext {
         SimulatedNode node = new SimulatedNode(new NodeId(name), this, disk, clock, random.fork());
         nodes.add(node);
         byId.put(node.id(), node);
-        seeds.add(node.host().address());
     }
 
     @Override
@@ -160,7 +159,6 @@ public final class World implements SimulationContext {
         return departures;
     }
 
-    @Override
     public SimulatedNode node(NodeId id) {
         return Objects.requireNonNull(byId.get(id));
     }
@@ -169,7 +167,10 @@ public final class World implements SimulationContext {
     @Override
     public List<String> seeds() {
         // A node that is to form a cluster alone waits for nobody else.
-        return seeds.subList(0, shape.nodes() == 1 ? 1 : Math.min(seeds.size(), MOST_SEEDS));
+        return nodes.stream()
+                .limit(shape.nodes() == 1 ? 1 : MOST_SEEDS)
+                .map(node -> node.host().address())
+                .toList();
     }
 
     /** Whether faults still come. */

@@ -7,6 +7,7 @@ import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.Member;
 import io.dotkv.cluster.layout.Formation;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.simulation.machine.FaultHooks;
 import java.util.List;
@@ -56,8 +57,8 @@ final class MemberFaults {
                         ? transport
                         : new ClusterTransport() {
                             @Override
-                            public ClusterPeer at(String address, long timeoutNanos) {
-                                return tampering.tamper(address, transport.at(address, timeoutNanos));
+                            public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
+                                return tampering.tamper(address, transport.at(meant, address, timeoutNanos));
                             }
 
                             @Override

@@ -5,6 +5,7 @@ import io.dotkv.cluster.ClusterPeer;
 import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.AskAcceptorRequest;
 import io.dotkv.proto.cluster.v1.AskAcceptorResponse;
 import io.dotkv.proto.cluster.v1.AttachRequest;
@@ -47,9 +48,12 @@ import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
 import io.dotkv.wire.BoundedCalls;
+import io.dotkv.wire.identity.Mismatches.Mismatch;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Offers the cluster layer of this process over gRPC. Never blocks, so it may run on an event loop. */
 public final class ClusterGrpcService extends ClusterServiceImplBase {
@@ -57,6 +61,7 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     private final ClusterPeer peer;
     private final Clock clock;
     private final ClusterAdmin admin;
+    private final Supplier<List<Mismatch>> mismatches;
     private final PlacementTimes times = new PlacementTimes();
     private final BoundedCalls calls = new BoundedCalls("cluster", Refusals::of);
 
@@ -65,8 +70,11 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
      * @param peer its side towards other nodes; of a local layer the same object
      * @param clock tells people how long ago something was
      * @param planner computes layouts, which can take a second
+     * @param mismatches who has lately answered this process in the place of whom
      */
-    public ClusterGrpcService(Cluster cluster, ClusterPeer peer, Clock clock, Executor planner) {
+    public ClusterGrpcService(
+            Cluster cluster, ClusterPeer peer, Clock clock, Executor planner, Supplier<List<Mismatch>> mismatches) {
+        this.mismatches = mismatches;
         this.cluster = cluster;
         this.peer = peer;
         this.clock = clock;
@@ -76,7 +84,23 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
 
     @Override
     public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> out) {
-        calls.unary(out, cluster::view, this::describe);
+        calls.unary(
+                out,
+                cluster::view,
+                view -> describe(view).toBuilder()
+                        .addAllMismatches(mismatches.get().stream()
+                                .map(ClusterGrpcService::encode)
+                                .toList())
+                        .build());
+    }
+
+    private static AddressMismatch encode(Mismatch mismatch) {
+        return AddressMismatch.newBuilder()
+                .setAddress(mismatch.address())
+                .setNode(mismatch.meant().node())
+                .setFoundNode(mismatch.found().node())
+                .setFoundClusterId(mismatch.found().clusterId())
+                .build();
     }
 
     private GetClusterResponse describe(ClusterView view) {

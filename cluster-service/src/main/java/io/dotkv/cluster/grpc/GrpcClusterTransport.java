@@ -3,6 +3,7 @@ package io.dotkv.cluster.grpc;
 import com.google.common.net.InetAddresses;
 import io.dotkv.cluster.ClusterPeer;
 import io.dotkv.cluster.ClusterTransport;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.wire.ConnectBackoff;
 import io.grpc.Channel;
 import java.net.InetAddress;
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Connects to the cluster layers of other nodes over gRPC. Any thread.
@@ -24,21 +25,21 @@ import java.util.function.Function;
 public final class GrpcClusterTransport implements ClusterTransport {
     private static final long RESOLVE_SECONDS = 3;
 
-    private final Function<String, Channel> channels;
+    private final BiFunction<NodeIdentity, String, Channel> channels;
     private final Executor resolver;
 
     /**
-     * @param channels gives the channel to a {@code host:port}; the launcher owns and closes it
+     * @param channels gives the channel to a node at a {@code host:port}; the launcher owns and closes it
      * @param resolver runs the blocking look-ups of host names
      */
-    public GrpcClusterTransport(Function<String, Channel> channels, Executor resolver) {
+    public GrpcClusterTransport(BiFunction<NodeIdentity, String, Channel> channels, Executor resolver) {
         this.channels = channels;
         this.resolver = resolver;
     }
 
     @Override
-    public ClusterPeer at(String address, long timeoutNanos) {
-        Channel channel = channels.apply(address);
+    public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
+        Channel channel = channels.apply(meant, address);
         ConnectBackoff.reset(channel);
         return new GrpcClusterPeer(channel, timeoutNanos);
     }

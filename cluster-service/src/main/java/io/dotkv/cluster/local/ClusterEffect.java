@@ -7,6 +7,7 @@ import io.dotkv.cluster.register.RegisterEffect;
 import io.dotkv.cluster.register.paxos.Accepted;
 import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import io.dotkv.gossip.Peer;
+import io.dotkv.kernel.NodeIdentity;
 import java.util.List;
 
 /** An effect of the cluster layer. Effects are carried out in the order of the list, saves first. */
@@ -33,7 +34,7 @@ sealed interface ClusterEffect {
     record Answer(RegisterEffect.Decided decided) implements ClusterEffect {}
 
     /** Gossip with these from now on. */
-    record GossipWith(List<Peer> peers) implements ClusterEffect {}
+    record GossipWith(NodeIdentity self, List<Peer> peers) implements ClusterEffect {}
 
     /** Show this view to those who watch. */
     record Show(ClusterView view) implements ClusterEffect {}

@@ -26,6 +26,7 @@ import io.dotkv.cluster.register.RegisterNode;
 import io.dotkv.cluster.register.paxos.Accepted;
 import io.dotkv.cluster.register.state.StateChange;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,10 @@ final class ClusterNode {
         return membership.admission();
     }
 
+    NodeIdentity identity() {
+        return new NodeIdentity(table.clusterId(), settings.self().name());
+    }
+
     MemberTable table() {
         return table;
     }
@@ -107,7 +112,7 @@ final class ClusterNode {
         // To show costs as much as there are members, and changes come in crowds when there are many.
         if (pending.isShowDue(settings.tickNanos() * Math.max(1, table.size() / 100), now)) {
             if (pending.isRegroupDue()) {
-                all.add(new ClusterEffect.GossipWith(membership.gossipPeers(bootstrap.joined())));
+                all.add(new ClusterEffect.GossipWith(identity(), membership.gossipPeers(bootstrap.joined())));
             }
             all.add(new ClusterEffect.Show(view()));
         }
@@ -149,6 +154,7 @@ final class ClusterNode {
             switch (effect) {
                 case BootstrapEffect.Formed formed -> {
                     pending.show();
+                    pending.regroup();
                     ofRegister(register.onFormed(formed.formation(), now), now);
                 }
                 case BootstrapEffect.Joined _ -> pending.regroup();

@@ -11,6 +11,7 @@ import io.dotkv.cluster.membership.MembershipEffect;
 import io.dotkv.cluster.register.RegisterEffect;
 import io.dotkv.cluster.register.format.RegisterFormat;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.encoding.ByteWriter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,19 +56,31 @@ final class EffectExecutor {
             case ClusterEffect.OfBootstrap bootstrap -> carry(bootstrap.effect());
             case ClusterEffect.OfRegister register -> carry(register.effect());
             case ClusterEffect.GossipWith with ->
-                warnOnFailure(ports.gossip().setPeers(with.peers()), "be told its peers");
+                warnOnFailure(ports.gossip().setPeers(with.self(), with.peers()), "be told its peers");
             case ClusterEffect.Show show -> watchers.show(show.view());
             case ClusterEffect.Answer(RegisterEffect.Decided decided) -> loop.complete(decided.id(), decided.outcome());
         }
     }
 
-    private ClusterPeer at(String address, long timeoutNanos) {
-        return ports.transport().at(address, timeoutNanos);
+    private ClusterPeer at(Member member, long timeoutNanos) {
+        return ports.transport()
+                .at(node.identity().withNode(member.node().name()), member.clusterAddress(), timeoutNanos);
+    }
+
+    /** Members may have changed places. But a node that waits to form another cluster must not be drawn into this. */
+    private ClusterPeer anyMemberAt(String address) {
+        return ports.transport()
+                .at(node.identity().withNode(""), address, settings.exchange().timeoutNanos());
+    }
+
+    private ClusterPeer seedAt(String address) {
+        return ports.transport()
+                .at(NodeIdentity.UNKNOWN, address, settings.exchange().timeoutNanos());
     }
 
     /** For a call that carries more than a probe. */
     private ClusterPeer at(Member member) {
-        return at(member.clusterAddress(), settings.exchange().timeoutNanos());
+        return at(member, settings.exchange().timeoutNanos());
     }
 
     private void carry(MembershipEffect.External effect) {
@@ -77,14 +90,14 @@ final class EffectExecutor {
             case MembershipEffect.AskHelper ask -> send(ask);
             case MembershipEffect.ProbeRival(Member rival, ClusterPeer.Probe probe) ->
                 loop.report(
-                        at(rival.clusterAddress(), probeNanos).probe(probe),
+                        at(rival, probeNanos).probe(probe),
                         (answer, now) -> node.ofMembership(
                                 node.membership().onRivalAnswer(rival, Optional.of(answer.target())), now),
                         (failure, now) ->
                                 node.ofMembership(node.membership().onRivalAnswer(rival, Optional.empty()), now));
             case MembershipEffect.TellOf tell -> {
                 told.removeIf(earlier -> earlier.toCompletableFuture().isDone());
-                told.add(at(tell.member().clusterAddress(), probeNanos).probe(tell.self()));
+                told.add(at(tell.member(), probeNanos).probe(tell.self()));
             }
             case MembershipEffect.Announce(var announcement) -> {
                 String member = announcement.member().node().name();
@@ -98,7 +111,7 @@ final class EffectExecutor {
     private void carry(BootstrapEffect.External effect) {
         switch (effect) {
             case BootstrapEffect.Contact(String address) ->
-                exchange(address, address, node.knowledge())
+                exchange(address, anyMemberAt(address), node.knowledge())
                         .whenComplete((done, failure) ->
                                 loop.later(now -> node.bootstrap().onContactOver(address)));
             case BootstrapEffect.ContactSeed contact -> send(contact);
@@ -130,8 +143,7 @@ final class EffectExecutor {
                                 node.ofRegister(node.register().onHandedOver(hand.id(), Optional.empty(), now), now));
             case RegisterEffect.Fetch fetch ->
                 loop.report(
-                        at(fetch.address(), settings.exchange().timeoutNanos())
-                                .agreed(fetch.clusterId(), fetch.version()),
+                        anyMemberAt(fetch.address()).agreed(fetch.clusterId(), fetch.version()),
                         (newer, now) -> newer.ifPresent(
                                 value -> node.ofRegister(node.register().onChosen(value, now), now)));
             case RegisterEffect.AnnounceVersion announce -> {
@@ -153,14 +165,14 @@ final class EffectExecutor {
         Member target = probe.target();
         long sentNanos = loop.now().nanos();
         loop.report(
-                at(target.clusterAddress(), probe.timeoutNanos()).probe(probe.probe()),
+                at(target, probe.timeoutNanos()).probe(probe.probe()),
                 (answer, now) -> node.onProbeAnswer(target, answer, sentNanos, now),
                 (failure, now) -> node.ofMembership(node.probing().onFailure(target, failure, sentNanos, now), now));
     }
 
     private void send(MembershipEffect.AskHelper ask) {
         loop.report(
-                at(ask.helper().clusterAddress(), ask.timeoutNanos()).probeIndirectly(ask.probe()),
+                at(ask.helper(), ask.timeoutNanos()).probeIndirectly(ask.probe()),
                 (found, now) -> node.ofMembership(node.probing().onHelperAnswer(ask.target(), true, found, now), now),
                 (failure, now) -> node.ofMembership(
                         node.probing().onHelperAnswer(ask.target(), false, Optional.empty(), now), now));
@@ -173,7 +185,8 @@ final class EffectExecutor {
                 .resolve(seed)
                 .thenCompose(addresses -> CompletableFuture.allOf(addresses.stream()
                         .limit(ADDRESSES_PER_SEED)
-                        .map(address -> exchange(seed, address, knowledge).toCompletableFuture())
+                        .map(address ->
+                                exchange(seed, seedAt(address), knowledge).toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
                 .whenComplete((done, failure) -> loop.later(now -> {
                     node.bootstrap().onContactOver(seed);
@@ -184,9 +197,8 @@ final class EffectExecutor {
     }
 
     /** Done, in every case, when the peer has answered or has not. */
-    private CompletionStage<Void> exchange(String where, String address, ClusterPeer.Knowledge knowledge) {
-        CompletionStage<ClusterPeer.Knowledge> sent =
-                at(address, settings.exchange().timeoutNanos()).exchange(knowledge);
+    private CompletionStage<Void> exchange(String where, ClusterPeer peer, ClusterPeer.Knowledge knowledge) {
+        CompletionStage<ClusterPeer.Knowledge> sent = peer.exchange(knowledge);
         loop.report(
                 sent,
                 (answer, now) -> node.onExchangeAnswer(where, answer, now),
@@ -197,7 +209,7 @@ final class EffectExecutor {
     /* A proposal waits for its proposer, so it hears also of an address that nothing can be sent to. */
     private CompletionStage<ClusterPeer.Decided> proposed(RegisterEffect.HandOver hand) {
         try {
-            return at(hand.proposer().clusterAddress(), hand.timeoutNanos()).propose(hand.proposal());
+            return at(hand.proposer(), hand.timeoutNanos()).propose(hand.proposal());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -241,7 +241,7 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
     /** Who answers where that member is; nobody, if it is empty. */
     private CompletionStage<Optional<Member>> whoIsAt(Member target, long timeoutNanos) {
         return ports.transport()
-                .at(target.clusterAddress(), timeoutNanos)
+                .at(node.identity().withNode(target.node().name()), target.clusterAddress(), timeoutNanos)
                 .probe(node.probing().bareProbeOf(target))
                 .handle((answer, failure) -> Optional.ofNullable(answer).map(ProbeAnswer::target));
     }

@@ -46,7 +46,7 @@ final class InProcessNode implements AutoCloseable {
         this.gossip = new LocalGossip(
                 GossipSettings.defaults(name),
                 new GossipPorts(
-                        new GrpcGossipTransport(this::channel),
+                        new GrpcGossipTransport(peer -> channel(peer.address())),
                         GenerationStore.inMemory(),
                         clock,
                         scheduler,
@@ -58,7 +58,7 @@ final class InProcessNode implements AutoCloseable {
                 new ClusterPorts(
                         store,
                         gossip,
-                        new GrpcClusterTransport(this::channel, Runnable::run),
+                        new GrpcClusterTransport((_, to) -> channel(to), Runnable::run),
                         new ProtoMemberFormat(),
                         clock,
                         scheduler,
@@ -79,7 +79,7 @@ final class InProcessNode implements AutoCloseable {
     private Server listen() throws IOException {
         return InProcessServerBuilder.forName(address)
                 .directExecutor()
-                .addService(new ClusterGrpcService(cluster, cluster, new SystemClock(), Runnable::run))
+                .addService(new ClusterGrpcService(cluster, cluster, new SystemClock(), Runnable::run, List::of))
                 .addService(new GossipGrpcService(gossip))
                 .build()
                 .start();

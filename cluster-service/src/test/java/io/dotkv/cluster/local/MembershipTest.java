@@ -9,6 +9,7 @@ import io.dotkv.cluster.ClusterPeer;
 import io.dotkv.cluster.Health;
 import io.dotkv.cluster.layout.Formation;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.testkit.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -253,11 +254,11 @@ class MembershipTest {
         assertThat(cluster.clusterIds()).hasSize(2);
         CompletionStage<ClusterPeer.Knowledge> refused = cluster.network()
                 .cluster(strayed)
-                .at("one.test:3000", SECOND)
+                .at(NodeIdentity.UNKNOWN, "one.test:3000", SECOND)
                 .exchange(new ClusterPeer.Knowledge(strayed.recordOf(strayed), List.of(), strayed.formation(), 1));
         CompletionStage<ClusterPeer.ProbeAnswer> refusedProbe = cluster.network()
                 .cluster(strayed)
-                .at("one.test:3000", SECOND)
+                .at(NodeIdentity.UNKNOWN, "one.test:3000", SECOND)
                 .probe(new ClusterPeer.Probe(
                         strayed.recordOf(strayed),
                         one.id(),

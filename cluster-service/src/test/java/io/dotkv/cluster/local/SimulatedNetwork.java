@@ -12,6 +12,7 @@ import io.dotkv.gossip.GossipExchangeAnswer;
 import io.dotkv.gossip.GossipTransport;
 import io.dotkv.gossip.Peer;
 import io.dotkv.gossip.grpc.GossipWire;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import java.io.IOException;
@@ -143,7 +144,7 @@ public final class SimulatedNetwork {
     ClusterTransport cluster(SimulatedNode from) {
         return new ClusterTransport() {
             @Override
-            public ClusterPeer at(String address, long timeoutNanos) {
+            public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
                 return new Way(from, address, timeoutNanos);
             }
 

@@ -5,6 +5,7 @@ import io.dotkv.gossip.rumour.Rumour;
 import io.dotkv.gossip.rumour.RumourSettings;
 import io.dotkv.gossip.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.proto.gossip.v1.ExchangeRequest;
 import io.dotkv.proto.gossip.v1.ExchangeResponse;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc.GossipServiceImplBase;
@@ -23,6 +24,8 @@ import java.util.concurrent.CompletionStage;
 
 /** Offers the gossip layer of this process over gRPC. Never blocks, so it may run on an event loop. */
 public final class GossipGrpcService extends GossipServiceImplBase {
+    private static final int MAX_IDENTITY_CHARS = 64;
+
     private final LocalGossip gossip;
     private final BoundedCalls calls = new BoundedCalls("gossip", GossipStatus::of);
 
@@ -66,8 +69,17 @@ public final class GossipGrpcService extends GossipServiceImplBase {
     public void setPeers(SetPeersRequest request, StreamObserver<SetPeersResponse> out) {
         calls.unary(
                 out,
-                () -> gossip.setPeers(GossipCodec.decodePeers(request.getPeersList())),
+                () -> gossip.setPeers(ownerOf(request), GossipCodec.decodePeers(request.getPeersList())),
                 done -> SetPeersResponse.getDefaultInstance());
+    }
+
+    private static NodeIdentity ownerOf(SetPeersRequest request) {
+        if (request.getClusterId().length() > MAX_IDENTITY_CHARS
+                || request.getNode().length() > MAX_IDENTITY_CHARS) {
+            throw new IllegalArgumentException(
+                    "cluster_id and node have at most " + MAX_IDENTITY_CHARS + " characters");
+        }
+        return new NodeIdentity(request.getClusterId(), request.getNode());
     }
 
     @Override

@@ -15,16 +15,16 @@ import java.util.function.Function;
 
 /** Sends exchanges to peers over gRPC. Any thread. */
 public final class GrpcGossipTransport implements GossipTransport {
-    private final Function<String, Channel> channels;
+    private final Function<Peer, Channel> channels;
 
-    /** @param channels gives the channel to a {@code host:port}; the launcher owns and closes it */
-    public GrpcGossipTransport(Function<String, Channel> channels) {
+    /** @param channels gives the channel to a peer; the launcher owns and closes it */
+    public GrpcGossipTransport(Function<Peer, Channel> channels) {
         this.channels = channels;
     }
 
     @Override
     public CompletionStage<GossipExchangeAnswer> exchange(Peer peer, GossipExchange exchange, long timeoutNanos) {
-        Channel channel = channels.apply(peer.address());
+        Channel channel = channels.apply(peer);
         ConnectBackoff.reset(channel);
         UnaryReply<ExchangeResponse, GossipExchangeAnswer> reply = new UnaryReply<>(GossipCodec::decode, failure -> {
             throw GossipStatus.failure(failure);

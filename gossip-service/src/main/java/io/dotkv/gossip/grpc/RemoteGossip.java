@@ -8,6 +8,7 @@ import io.dotkv.gossip.rumour.RumourLimits;
 import io.dotkv.gossip.rumour.RumourSettings;
 import io.dotkv.gossip.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.ports.Subscription;
@@ -107,8 +108,10 @@ public final class RemoteGossip implements Gossip {
     }
 
     @Override
-    public CompletionStage<Void> setPeers(List<Peer> peers) {
+    public CompletionStage<Void> setPeers(NodeIdentity self, List<Peer> peers) {
         SetPeersRequest request = SetPeersRequest.newBuilder()
+                .setClusterId(self.clusterId())
+                .setNode(self.node())
                 .addAllPeers(peers.stream().map(GossipCodec::encode).toList())
                 .build();
         return call(GossipServiceStub::setPeers, request, response -> true).thenAccept(done -> {});

@@ -78,7 +78,7 @@ class GossipOverGrpcTest {
         LocalGossip gossip = new LocalGossip(
                 settings,
                 new GossipPorts(
-                        new GrpcGossipTransport(this::channel),
+                        new GrpcGossipTransport(peer -> channel(peer.address())),
                         GenerationStore.inMemory(),
                         new SystemClock(),
                         scheduler,

@@ -1,5 +1,7 @@
 package io.dotkv.launcher.client;
 
+import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +102,16 @@ public final class ClusterSurvey {
         return answers.stream().map(Answer::view).toList();
     }
 
+    /** The endpoints that have answered from a formed cluster, by its id. */
+    public SortedMap<String, List<Endpoint>> endpointsByCluster() {
+        return answers.stream()
+                .filter(answer -> answer.view.getPhase() == Phase.FORMED)
+                .collect(Collectors.groupingBy(
+                        answer -> answer.view.getClusterId(),
+                        TreeMap::new,
+                        Collectors.mapping(Answer::at, Collectors.toList())));
+    }
+
     /** Where a node that is in a cluster was reached. */
     public Endpoint reachedInACluster() {
         return answers.stream()
@@ -123,7 +136,7 @@ public final class ClusterSurvey {
 
     private NodeReport look(Member member) {
         Answer reached = answers.stream()
-                .filter(answer -> answer.view.getAnsweredBy().equals(member.getNode()))
+                .filter(answer -> isOf(member, answer.view))
                 .findFirst()
                 .orElse(null);
         boolean onePort =
@@ -131,8 +144,7 @@ public final class ClusterSurvey {
         if (reached != null) {
             String storage =
                     onePort ? reached.at.toString() : member.getAddresses().getStorage();
-            return new NodeReport(
-                    member.getNode(), reached.at.toString(), Optional.of(reached.view), describe(storage), false);
+            return report(member, reached.at.toString(), Optional.of(reached.view), describe(storage), false);
         }
         String address = member.getAddresses().getCluster();
         Optional<DescribeResponse> storage =
@@ -144,15 +156,56 @@ public final class ClusterSurvey {
                             Endpoint.parse(address),
                             ClusterServiceGrpc.getGetClusterMethod(),
                             GetClusterRequest.getDefaultInstance());
-            storage = onePort ? describe(address) : storage;
-            boolean same = view.getAnsweredBy().equals(member.getNode());
-            return new NodeReport(
-                    member.getNode(), address, same ? Optional.of(view) : Optional.empty(), storage, false);
+            storage = onePort && isOf(member, view) ? describe(address) : storage;
+            return report(member, address, Optional.of(view), storage, false);
         } catch (CallFailed failure) {
-            return new NodeReport(member.getNode(), address, Optional.empty(), storage, failure.nobodyListens());
+            return report(member, address, Optional.empty(), storage, failure.nobodyListens());
         } catch (IllegalArgumentException noAddress) {
-            return new NodeReport(member.getNode(), address, Optional.empty(), storage, false);
+            return report(member, address, Optional.empty(), storage, false);
         }
+    }
+
+    /** What another node has answered at an address of the member is not taken for the member's. */
+    private NodeReport report(
+            Member member,
+            String at,
+            Optional<GetClusterResponse> view,
+            Optional<DescribeResponse> storage,
+            boolean nobodyListens) {
+        Optional<AddressMismatch> otherNode = view.flatMap(
+                found -> mismatch(member, at, new NodeIdentity(found.getClusterId(), found.getAnsweredBy())));
+        Optional<AddressMismatch> otherStorage = storage.flatMap(found -> mismatch(
+                member, member.getAddresses().getStorage(), new NodeIdentity(found.getClusterId(), found.getNode())));
+        return new NodeReport(
+                member.getNode(),
+                at,
+                view.filter(_ -> otherNode.isEmpty()),
+                storage.filter(_ -> otherStorage.isEmpty()),
+                nobodyListens,
+                otherNode.or(() -> otherStorage));
+    }
+
+    private boolean isOf(Member member, GetClusterResponse view) {
+        return !identityOf(member).contradicts(new NodeIdentity(view.getClusterId(), view.getAnsweredBy()));
+    }
+
+    private Optional<AddressMismatch> mismatch(Member member, String address, NodeIdentity found) {
+        return Optional.of(AddressMismatch.newBuilder()
+                        .setAddress(address)
+                        .setNode(member.getNode())
+                        .setFoundNode(found.node())
+                        .setFoundClusterId(found.clusterId())
+                        .build())
+                .filter(_ -> found.contradicts(identityOf(member)));
+    }
+
+    private NodeIdentity identityOf(Member member) {
+        String clusterId = answers.stream()
+                .map(answer -> answer.view.getClusterId())
+                .filter(id -> !id.isEmpty())
+                .findFirst()
+                .orElse("");
+        return new NodeIdentity(clusterId, member.getNode());
     }
 
     private Answer view(Endpoint endpoint) throws CallFailed {

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.client;
 
+import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.cluster.v1.Member;
@@ -15,13 +16,15 @@ import java.util.Optional;
  * @param own the cluster as the node itself sees it, when it answered
  * @param storage what its storage says of itself, when it answered
  * @param nobodyListens whether its machine said that nothing listens at its address
+ * @param instead another node that answered where this one, or its storage, was looked for
  */
 public record NodeReport(
         String node,
         String at,
         Optional<GetClusterResponse> own,
         Optional<DescribeResponse> storage,
-        boolean nobodyListens) {
+        boolean nobodyListens,
+        Optional<AddressMismatch> instead) {
     /**
      * Whether the node is up. One that answered is, and one at whose address nothing listens is not. Of any other,
      * whose address may mean nothing where this program runs, the word of the nodes that did answer is taken.

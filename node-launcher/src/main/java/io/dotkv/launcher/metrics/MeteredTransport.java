@@ -6,6 +6,7 @@ import io.dotkv.cluster.Member;
 import io.dotkv.cluster.register.paxos.Accepted;
 import io.dotkv.cluster.register.paxos.AcceptorAnswer;
 import io.dotkv.cluster.register.paxos.AcceptorQuestion;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.storage.strict.Proposal;
 import io.opentelemetry.api.metrics.DoubleHistogram;
 import java.util.List;
@@ -28,8 +29,8 @@ final class MeteredTransport implements ClusterTransport {
     }
 
     @Override
-    public ClusterPeer at(String address, long timeoutNanos) {
-        return new MeteredPeer(transport.at(address, timeoutNanos), duration);
+    public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
+        return new MeteredPeer(transport.at(meant, address, timeoutNanos), duration);
     }
 
     @Override

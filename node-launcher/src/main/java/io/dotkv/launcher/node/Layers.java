@@ -10,10 +10,13 @@ import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.cluster.system.FileClusterStore;
 import io.dotkv.gossip.Gossip;
 import io.dotkv.gossip.LocalGossip;
+import io.dotkv.gossip.Peer;
 import io.dotkv.gossip.grpc.GossipGrpcService;
 import io.dotkv.gossip.grpc.GrpcGossipTransport;
 import io.dotkv.gossip.grpc.RemoteGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.connection.FileLimits;
 import io.dotkv.launcher.live.LiveSettings;
@@ -23,6 +26,9 @@ import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.node.limits.MemoryPlan;
 import io.dotkv.launcher.trace.Diagnostics;
 import io.dotkv.node.NodeAssembly;
+import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
+import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.replication.grpc.CoordinatorHeader;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
 import io.dotkv.replication.grpc.LayoutHeader;
@@ -50,14 +56,20 @@ import io.dotkv.storage.replica.KeyLimits;
 import io.dotkv.storage.rocksdb.RocksEngine;
 import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.storage.system.ThreadWorkers;
+import io.dotkv.wire.identity.Identification;
+import io.dotkv.wire.identity.IdentityCheck;
 import io.grpc.BindableService;
+import io.grpc.Channel;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +98,7 @@ final class Layers {
     private final PeerStorages peers;
     private final Diagnostics diagnostics;
     private final List<BindableService> services = new ArrayList<>();
+    private volatile NodeIdentity self = NodeIdentity.UNKNOWN;
     private @Nullable LocalStorage storage;
     private @Nullable LocalGossip gossip;
     private @Nullable LocalCluster cluster;
@@ -127,6 +140,30 @@ final class Layers {
         services.replaceAll(metrics::metered);
         services.replaceAll(diagnostics::observed);
         services.add(diagnostics.service());
+        services.replaceAll(this::identified);
+    }
+
+    /** A service that refuses calls for other nodes than the one that its layer works for. */
+    private BindableService identified(BindableService service) {
+        ServerServiceDefinition definition = service.bindService();
+        Supplier<NodeIdentity> own = switch (definition.getServiceDescriptor().getName()) {
+            case StorageServiceGrpc.SERVICE_NAME, NodeServiceGrpc.SERVICE_NAME ->
+                storage != null ? storage::identity : this::self;
+            case GossipServiceGrpc.SERVICE_NAME -> Objects.requireNonNull(gossip)::identity;
+            default -> this::self;
+        };
+        ServerServiceDefinition checked = ServerInterceptors.intercept(definition, new IdentityCheck(own));
+        return () -> checked;
+    }
+
+    /** This node, as its cluster layer has shown it. */
+    private NodeIdentity self() {
+        return self;
+    }
+
+    private void follow(Cluster members) {
+        var _ = members.watch(view -> self = view.identity());
+        ports.security().follow(members);
     }
 
     /** The settings that can be changed while the node runs. */
@@ -192,16 +229,36 @@ final class Layers {
     private void buildGossip() throws IOException {
         gossip = assembly.gossip(
                 settings.name().name(),
-                new GrpcGossipTransport(ports.channels()::to),
+                new GrpcGossipTransport(this::gossipChannel),
                 new FileGenerationStore(settings.data()));
         services.add(new GossipGrpcService(gossip));
+    }
+
+    private Channel gossipChannel(Peer peer) {
+        NodeIdentity own = Objects.requireNonNull(gossip).identity();
+        // Peers that no cluster layer has named are not nodes of a cluster.
+        NodeIdentity meant = own.equals(NodeIdentity.UNKNOWN) ? own : own.withNode(peer.name());
+        return ports.channels().to(meant, peer.address(), Identifications.GOSSIP);
+    }
+
+    /** A call for a named member has cluster and node in its message, too. Any other needs a node of the cluster. */
+    private Channel clusterChannel(NodeIdentity meant, String address) {
+        return ports.channels()
+                .to(meant, address, meant.node().isEmpty() ? Identifications.CLUSTER : Identification.BY_HEADERS);
+    }
+
+    private Channel replicationChannel(NodeId node, String address) {
+        return ports.channels().to(self.withNode(node.name()), address, Identification.BY_HEADERS);
     }
 
     private void buildCluster() throws IOException {
         Gossip news = gossip != null
                 ? gossip
                 : new RemoteGossip(
-                        ports.channels().to(addressOf(settings.remote().gossip())), ports.scheduler(), ports.random());
+                        ports.channels()
+                                .toOwn(this::self, addressOf(settings.remote().gossip()), Identifications.GOSSIP),
+                        ports.scheduler(),
+                        ports.random());
         FileClusterStore store = new FileClusterStore(
                 settings.data().resolve("cluster"), settings.storage().acceptsCopy());
         store.lock();
@@ -210,10 +267,11 @@ final class Layers {
                 clusterSettings(),
                 store,
                 news,
-                metrics.metered(new GrpcClusterTransport(ports.channels()::to, ports.resolver())),
+                metrics.metered(new GrpcClusterTransport(this::clusterChannel, ports.resolver())),
                 ports::secureBytes);
-        ports.security().follow(cluster);
-        services.add(new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner()));
+        follow(cluster);
+        services.add(
+                new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner(), ports.channels()::mismatches));
     }
 
     private ClusterSettings clusterSettings() {
@@ -238,10 +296,10 @@ final class Layers {
                 ? Optional.of(storage)
                 : settings.remote()
                         .storage()
-                        .map(address -> peers.own(settings.name().name(), address.toString()));
+                        .map(address -> peers.own(settings.name().name(), this::self, address.toString()));
         assembly.onClose(peers::close);
         LocalReplication local = assembly.replication(
-                members, own, peers, new GrpcPullPrompt(ports.channels()::to), replicationSettings());
+                members, own, peers, new GrpcPullPrompt(this::replicationChannel), replicationSettings());
         replication = local;
         if (settings.metrics().hasCanary()) {
             assembly.onStart(
@@ -269,11 +327,11 @@ final class Layers {
 
     private Cluster attach() {
         RemoteCluster attached = new RemoteCluster(
-                ports.channels().to(addressOf(settings.remote().cluster())),
+                ports.channels().toOwn(this::self, addressOf(settings.remote().cluster()), Identifications.CLUSTER),
                 ports.clock(),
                 ports.scheduler(),
                 ports.random());
-        ports.security().follow(attached);
+        follow(attached);
         assembly.onStart(attached::start);
         assembly.onClose(attached::close);
         return attached;

@@ -1,28 +1,46 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.wire.identity.AddressedChannel;
+import io.dotkv.wire.identity.Identification;
+import io.dotkv.wire.identity.Mismatches;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/** The channels to other addresses. Each is created when it is first used. Any thread. */
+/**
+ * The channels to other processes. Each is created when it is first used, and is addressed to a node. The layers of one
+ * node at one address share a connection. Another node that is thought to be at that address has its own, which can be
+ * given up without disturbing the first. Any thread.
+ */
 final class PeerChannels implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 10;
     private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
     /** More than a round trip between two nodes takes; after a cut has healed a try that it swallowed costs as much. */
     private static final int CONNECT_TIMEOUT_MILLIS = 250;
 
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    /** By address, then by the name of the node; the name is empty if the first caller named none. */
+    private final Map<String, Map<String, ManagedChannel>> channels = new LinkedHashMap<>();
+
+    private final Map<Target, ManagedChannel> addressed = new ConcurrentHashMap<>();
+    private final Mismatches mismatches = new Mismatches(new SystemClock());
     private final EventLoopGroup loops;
     private final Class<? extends Channel> channelType;
     private final WireCompression compression;
     private final NodeSecurity security;
+
+    private record Target(NodeIdentity meant, String address, Identification identification) {}
 
     PeerChannels(EventLoops loops, WireCompression compression, NodeSecurity security) {
         this.security = security;
@@ -31,8 +49,32 @@ final class PeerChannels implements AutoCloseable {
         this.channelType = loops.channelType();
     }
 
-    ManagedChannel to(String address) {
-        return channels.computeIfAbsent(address, this::open);
+    /** To a layer of another node. */
+    ManagedChannel to(NodeIdentity meant, String address, Identification identification) {
+        return addressed.computeIfAbsent(
+                new Target(meant, address, identification),
+                _ -> new AddressedChannel(
+                        shared(address, meant.node()), address, () -> meant, identification, mismatches));
+    }
+
+    /** To a layer of this node in another process. */
+    ManagedChannel toOwn(Supplier<NodeIdentity> self, String address, Identification identification) {
+        return new AddressedChannel(shared(address, ""), address, self, identification, mismatches);
+    }
+
+    /** Who has lately answered in the place of whom. */
+    List<Mismatches.Mismatch> mismatches() {
+        return mismatches.current();
+    }
+
+    private synchronized ManagedChannel shared(String address, String name) {
+        Map<String, ManagedChannel> byName = channels.computeIfAbsent(address, _ -> new LinkedHashMap<>());
+        if (name.isEmpty() && !byName.isEmpty()) {
+            return byName.values().iterator().next();
+        }
+        // The first named node takes over the connection by which its address was tried as a seed.
+        ManagedChannel unnamed = byName.remove("");
+        return byName.computeIfAbsent(name, _ -> unnamed != null ? unnamed : open(address));
     }
 
     private ManagedChannel open(String address) {
@@ -53,7 +95,7 @@ final class PeerChannels implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+    public synchronized void close() {
+        channels.values().forEach(byName -> byName.values().forEach(ManagedChannel::shutdownNow));
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.cluster.Member;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.replication.ports.StorageDirectory;
 import io.dotkv.storage.Storage;
 import io.dotkv.storage.grpc.RemoteStorage;
@@ -15,8 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The clients for the storages of other nodes. Each is created when it is first used. Any thread. */
+/**
+ * The clients for the storages of other nodes. Each is created when it is first used, and speaks to one node only: two
+ * members at one address have two clients, of which one at most is reachable. Any thread.
+ */
 final class PeerStorages implements StorageDirectory, AutoCloseable {
     /** Over all idle streams together, so that an idle node sends no more in a large cluster than in a small one. */
     private static final int IDLE_PROBES_PER_SECOND = 50;
@@ -24,9 +30,12 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
     private final PeerChannels channels;
     private final Supplier<ExchangePorts> ports;
     private final ExchangeSettings settings;
-    private final Map<String, RemoteStorage> storages = new ConcurrentHashMap<>();
-    private final Map<String, String> addresses = new ConcurrentHashMap<>();
-    private volatile String ownAddress = "";
+    private final Map<Target, Client> peers = new ConcurrentHashMap<>();
+    private volatile @Nullable Client own;
+
+    private record Target(NodeIdentity node, String address) {}
+
+    private record Client(String name, Channel channel, RemoteStorage storage) {}
 
     PeerStorages(PeerChannels channels, Supplier<ExchangePorts> ports, ExchangeSettings settings) {
         this.channels = channels;
@@ -35,44 +44,51 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
     }
 
     @Override
-    public Optional<Storage> storageOf(Member member) {
-        return member.addresses().storage().map(address -> at(member.node().name(), address));
+    public Optional<Storage> storageOf(String clusterId, Member member) {
+        NodeIdentity node = new NodeIdentity(clusterId, member.node().name());
+        return member.addresses()
+                .storage()
+                .map(address -> peers.computeIfAbsent(
+                                new Target(node, address),
+                                _ -> client(node.node(), channels.to(node, address, Identifications.STORAGE)))
+                        .storage());
     }
 
     @Override
     public void keepOnly(List<Storage> used) {
         Set<Storage> kept = new HashSet<>(used);
-        storages.forEach((address, storage) -> {
-            if (kept.contains(storage)) {
-                storage.probeWhenIdleEvery(Duration.ofSeconds(used.size()).dividedBy(IDLE_PROBES_PER_SECOND));
-            } else if (!address.equals(ownAddress)) {
-                storages.remove(address);
-                addresses.values().removeIf(address::equals);
-                storage.close();
+        peers.forEach((target, client) -> {
+            if (!kept.contains(client.storage)) {
+                peers.remove(target);
+                client.storage.close();
             }
         });
+        Duration interval = Duration.ofSeconds(used.size()).dividedBy(IDLE_PROBES_PER_SECOND);
+        all().forEach(client -> client.storage.probeWhenIdleEvery(interval));
     }
 
-    /** The storage of this node in another process. It stays open. */
-    Storage own(String name, String address) {
-        ownAddress = address;
-        return at(name, address);
+    /** The storage of this node in another process. It stays open, and is reached before it has its assignment. */
+    Storage own(String name, Supplier<NodeIdentity> self, String address) {
+        Client client = client(name, channels.toOwn(self, address, Identifications.STORAGE.takingUnknown()));
+        own = client;
+        return client.storage;
     }
 
     /** The channel to the storage of a node, if it is in use and in another process. */
     Optional<Channel> channelOf(String name) {
-        return Optional.ofNullable(addresses.get(name)).map(channels::to);
+        return all().filter(client -> client.name.equals(name)).findFirst().map(Client::channel);
     }
 
-    /** The storage at an address; the name is for messages. */
-    private Storage at(String name, String address) {
-        addresses.put(name, address);
-        return storages.computeIfAbsent(
-                address, any -> new RemoteStorage(name, channels.to(address), ports.get(), settings));
+    private Client client(String name, Channel channel) {
+        return new Client(name, channel, new RemoteStorage(name, channel, ports.get(), settings));
+    }
+
+    private Stream<Client> all() {
+        return Stream.concat(Stream.ofNullable(own), peers.values().stream());
     }
 
     @Override
     public void close() {
-        storages.values().forEach(RemoteStorage::close);
+        all().forEach(client -> client.storage.close());
     }
 }

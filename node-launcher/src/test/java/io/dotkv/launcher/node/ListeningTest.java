@@ -3,10 +3,12 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.client.Channels;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.wire.identity.Identification;
 import io.grpc.Channel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -56,7 +58,8 @@ class ListeningTest {
         try (PeerChannels peers = new PeerChannels(loops, WireCompression.NONE, NodeSecurity.none());
                 Channels clients = new Channels()) {
             String address = called + ":" + server.port();
-            assertThat(health(peers.to(address))).isEqualTo(ServingStatus.SERVING);
+            assertThat(health(peers.to(NodeIdentity.UNKNOWN, address, Identification.BY_HEADERS)))
+                    .isEqualTo(ServingStatus.SERVING);
             assertThat(health(clients.to(Endpoint.parse(address)))).isEqualTo(ServingStatus.SERVING);
             assertThat(Endpoint.parse(address)).hasToString(address);
         } finally {

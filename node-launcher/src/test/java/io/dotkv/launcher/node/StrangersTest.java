@@ -2,7 +2,9 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.wire.identity.Identification;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -78,7 +80,8 @@ class StrangersTest {
 
     private void assertServesGrpc() throws Exception {
         try (PeerChannels channels = new PeerChannels(loops, WireCompression.NONE, NodeSecurity.none())) {
-            ServingStatus status = HealthGrpc.newBlockingStub(channels.to("127.0.0.1:" + server.port()))
+            ServingStatus status = HealthGrpc.newBlockingStub(
+                            channels.to(NodeIdentity.UNKNOWN, "127.0.0.1:" + server.port(), Identification.BY_HEADERS))
                     .withDeadlineAfter(20, TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance())
                     .getStatus();

@@ -2,11 +2,13 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.Value;
+import io.dotkv.wire.identity.Identification;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -64,7 +66,8 @@ class WireCompressionTest {
         PeerChannels channels = new PeerChannels(loops, caller, NodeSecurity.none());
         Sizes sizes = new Sizes();
         try {
-            Channel channel = ClientInterceptors.intercept(channels.to("127.0.0.1:" + server.port()));
+            Channel channel = ClientInterceptors.intercept(
+                    channels.to(NodeIdentity.UNKNOWN, "127.0.0.1:" + server.port(), Identification.BY_HEADERS));
             GetResponse response = ClientCalls.blockingUnaryCall(
                     channel,
                     ReplicationServiceGrpc.getGetMethod(),

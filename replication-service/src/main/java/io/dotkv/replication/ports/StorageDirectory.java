@@ -13,9 +13,10 @@ import java.util.Optional;
 public interface StorageDirectory {
     /**
      * The storage of a member; empty while its address is not known. The same instance as long as the member keeps its
-     * address.
+     * address. It reaches that member of that cluster or nobody, whoever listens at the address: so the answers of two
+     * members never come from one process.
      */
-    Optional<Storage> storageOf(Member member);
+    Optional<Storage> storageOf(String clusterId, Member member);
 
     /** Only these storages are used from now on. The others have departed or have another address. */
     default void keepOnly(List<Storage> used) {}

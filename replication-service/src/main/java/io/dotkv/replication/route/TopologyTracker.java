@@ -65,7 +65,10 @@ public final class TopologyTracker {
 
     private ReplicaClient replicaOf(NodeId node, ClusterView view) {
         boolean isOwn = node.equals(view.self()) && own.isPresent();
-        Optional<Storage> storage = isOwn ? own : view.member(node).flatMap(directory::storageOf);
+        Optional<Storage> storage = isOwn
+                ? own
+                : view.member(node)
+                        .flatMap(member -> directory.storageOf(view.identity().clusterId(), member));
         ReplicaClient known = replicas.get(node);
         if (storage.isEmpty()) {
             return known != null && known.storage() instanceof UnreachableStorage

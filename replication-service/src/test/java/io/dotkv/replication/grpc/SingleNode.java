@@ -38,7 +38,7 @@ public final class SingleNode implements AutoCloseable {
     private final LocalReplication replication = new LocalReplication(
             new FixedCluster(16, List.of(new NodeId("only"))),
             Optional.of(storage),
-            member -> Optional.empty(),
+            (_, member) -> Optional.empty(),
             member -> {},
             new ReplicationPorts(
                     CLOCK, scheduler, Runnable::run, new SeededRandom(2), ReplicationSettings.DEFAULTS, why -> {}));

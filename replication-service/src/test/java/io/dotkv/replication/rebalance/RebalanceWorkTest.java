@@ -41,7 +41,7 @@ class RebalanceWorkTest {
     private final Map<NodeId, Answering> storages = new HashMap<>();
     private final TopologyTracker topologies = new TopologyTracker(
             Optional.empty(),
-            member -> Optional.of(storages.computeIfAbsent(member.node(), Answering::new)),
+            (_, member) -> Optional.of(storages.computeIfAbsent(member.node(), Answering::new)),
             ReplicationSettings.DEFAULTS.calls());
     private final RebalanceWork work = new RebalanceWork(
             cluster,

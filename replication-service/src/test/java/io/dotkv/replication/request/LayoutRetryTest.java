@@ -37,7 +37,7 @@ class LayoutRetryTest {
     private Topology topology() {
         return new TopologyTracker(
                         Optional.empty(),
-                        member -> Optional.of(new UnreachableStorage(member.node())),
+                        (_, member) -> Optional.of(new UnreachableStorage(member.node())),
                         ReplicationSettings.DEFAULTS.calls())
                 .of(cluster.now())
                 .orElseThrow();

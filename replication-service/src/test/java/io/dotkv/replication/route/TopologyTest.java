@@ -66,7 +66,7 @@ class TopologyTest {
     private Topology topology() {
         return new TopologyTracker(
                         Optional.of(new Known(new NodeId("a"))),
-                        member -> Optional.of(storages.computeIfAbsent(member.node(), Known::new)),
+                        (_, member) -> Optional.of(storages.computeIfAbsent(member.node(), Known::new)),
                         ReplicationSettings.DEFAULTS.calls())
                 .of(cluster.now())
                 .orElseThrow();

@@ -3,6 +3,7 @@ package io.dotkv.simulation.machine;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.ClusterTransport;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.Replication;
 import io.dotkv.storage.Storage;
@@ -35,6 +36,11 @@ public interface FaultHooks {
      */
     default Storage client(NodeId caller, NodeId node, Storage storage) {
         return storage;
+    }
+
+    /** Whom a node names in its calls to another, and takes answers from. */
+    default NodeIdentity meant(NodeIdentity meant) {
+        return meant;
     }
 
     default Cluster cluster(NodeId node, Cluster cluster) {

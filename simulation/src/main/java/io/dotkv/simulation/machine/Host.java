@@ -6,12 +6,14 @@ import org.jspecify.annotations.Nullable;
 public final class Host {
     private final String name;
     private final int number;
+    private String address;
     private @Nullable NodeProcess running;
 
     /** @param number counts the hosts of a network, from 0 */
     Host(String name, int number) {
         this.name = name;
         this.number = number;
+        this.address = name + ":3000";
     }
 
     public String name() {
@@ -22,9 +24,13 @@ public final class Host {
         return number;
     }
 
-    /** Where nodes reach it. */
+    /** Where it is reached at present. */
     public String address() {
-        return name + ":3000";
+        return address;
+    }
+
+    void moveTo(String other) {
+        address = other;
     }
 
     /** The process that runs there now, or null. */

@@ -8,17 +8,16 @@ import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.gossip.LocalGossip;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.replication.local.LocalReplication;
-import io.dotkv.replication.ports.StorageDirectory;
 import io.dotkv.storage.Storage;
+import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +37,7 @@ final class NodeLife {
     private final long beganNanos;
     private @Nullable ClusterView view;
     private @Nullable Actor actor;
+    private NodeIdentity self = NodeIdentity.UNKNOWN;
 
     /** @param failed is told why the process cannot go on */
     NodeLife(
@@ -57,14 +57,14 @@ final class NodeLife {
         this.beganNanos = context.time().monotonicNanos();
         this.layers = new NodeAssembly(new NodeAssembly.ProcessPorts(
                 clock, endpoint.scheduler(), endpoint.scheduler()::execute, random::fork, failed));
-        Storage storage = layers.storage(
+        LocalStorage storage = layers.storage(
                 context.fittings().engine(id, mounted.engine()),
                 mounted.identities(),
                 profile.storage(),
                 node.disk().machineBoot(),
                 new ScheduledWorkers(endpoint.scheduler(), node.disk()));
         this.offered = new ObservedStorage(context.fittings().storage(id, storage), node, endpoint, context);
-        PeerTransports transports = new PeerTransports(context.network(), endpoint);
+        PeerTransports transports = new PeerTransports(context.network(), endpoint, context.fittings());
         LocalGossip gossip = layers.gossip(id.name(), transports, mounted.generations());
         RandomSource secrets = random.fork();
         this.cluster = layers.cluster(
@@ -73,11 +73,12 @@ final class NodeLife {
                 gossip,
                 context.fittings().transport(id, transports),
                 count -> bytes(secrets, count));
+        var _ = cluster.watch(shown -> self = shown.identity());
         this.seen = context.fittings().cluster(id, cluster);
         this.replication = layers.replication(
                 seen,
                 Optional.of(context.fittings().client(id, id, offered)),
-                directory(),
+                new SimulatedDirectory(node.id(), context, endpoint),
                 transports,
                 profile.replication());
         endpoint.serve(new NodeProcess.Services(
@@ -87,7 +88,8 @@ final class NodeLife {
                 seen,
                 new ObservedReplication(context.fittings().replication(id, replication), node, endpoint, context),
                 replication.admin(),
-                clock));
+                clock,
+                new NodeProcess.Identities(storage::identity, () -> self)));
     }
 
     /** Begins to talk to others. */
@@ -164,19 +166,5 @@ final class NodeLife {
             bytes[at] = (byte) random.nextInt(256);
         }
         return bytes;
-    }
-
-    private StorageDirectory directory() {
-        Map<NodeId, Storage> storages = new TreeMap<>();
-        return member -> Optional.of(storages.computeIfAbsent(
-                member.node(),
-                id -> context.fittings()
-                        .client(
-                                node.id(),
-                                id,
-                                new SimulatedStorage(
-                                        context.network(),
-                                        endpoint,
-                                        context.node(id).host()))));
     }
 }

@@ -3,12 +3,14 @@ package io.dotkv.simulation.machine;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.ClusterPeer;
 import io.dotkv.gossip.LocalGossip;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.Replication;
 import io.dotkv.replication.ReplicationAdmin;
 import io.dotkv.storage.Storage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ public final class NodeProcess {
      *
      * @param cluster to other nodes
      * @param members to operators
+     * @param identities whom its layers work for
      */
     public record Services(
             Storage storage,
@@ -37,7 +40,11 @@ public final class NodeProcess {
             Cluster members,
             Replication replication,
             ReplicationAdmin oversight,
-            Clock clock) {}
+            Clock clock,
+            Identities identities) {}
+
+    /** Whom the storage and the cluster layer of a process work for, as far as each knows at present. */
+    public record Identities(Supplier<NodeIdentity> storage, Supplier<NodeIdentity> cluster) {}
 
     /** @param scheduler of the process, with delays by the clock */
     public NodeProcess(Host host, SimulatedProcess process, SimulatedClock clock, Scheduler scheduler) {

@@ -10,7 +10,9 @@ import io.dotkv.gossip.GossipExchange;
 import io.dotkv.gossip.GossipExchangeAnswer;
 import io.dotkv.gossip.GossipTransport;
 import io.dotkv.gossip.Peer;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.replication.ports.PullPrompt;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,31 +20,46 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The connections of one process to the gossip and cluster layers of others, and prompts for their replication layers.
+ * Calls that reach another node than they are meant for fail, as they do over gRPC.
  */
 final class PeerTransports implements GossipTransport, ClusterTransport, PullPrompt {
     private static final long PROMPT_NANOS = 2 * SimulationContext.SECOND;
 
     private final SimulatedNetwork network;
     private final NodeProcess from;
+    private final FaultHooks hooks;
 
-    PeerTransports(SimulatedNetwork network, NodeProcess from) {
+    PeerTransports(SimulatedNetwork network, NodeProcess from, FaultHooks hooks) {
+        this.hooks = hooks;
         this.network = network;
         this.from = from;
     }
 
     @Override
     public CompletionStage<GossipExchangeAnswer> exchange(Peer peer, GossipExchange exchange, long timeoutNanos) {
+        NodeIdentity meant = hooks.meant(from.services().gossip().identity().withNode(peer.name()));
         return network.call(
                 from,
                 peer.address(),
                 "gossip",
                 timeoutNanos,
                 true,
-                there -> there.gossip().exchange(exchange));
+                there -> there.gossip().identity().contradicts(meant)
+                        ? refused(meant)
+                        : there.gossip().exchange(exchange));
+    }
+
+    private static <T> CompletionStage<T> refused(NodeIdentity meant) {
+        return CompletableFuture.failedFuture(new IOException("this is not " + meant));
     }
 
     @Override
     public void prompt(Member member) {
+        NodeIdentity meant = hooks.meant(from.services()
+                .identities()
+                .cluster()
+                .get()
+                .withNode(member.node().name()));
         member.addresses()
                 .replication()
                 .ifPresent(address -> network.call(
@@ -51,7 +68,9 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
                         "prompt",
                         PROMPT_NANOS,
                         true,
-                        there -> there.oversight().pullNow()));
+                        there -> there.identities().cluster().get().contradicts(meant)
+                                ? refused(meant)
+                                : there.oversight().pullNow()));
     }
 
     @Override
@@ -60,21 +79,27 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
     }
 
     @Override
-    public ClusterPeer at(String address, long timeoutNanos) {
-        return new Way(address, timeoutNanos);
+    public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
+        return new Way(hooks.meant(meant), address, timeoutNanos);
     }
 
     private final class Way implements ClusterPeer {
+        private final NodeIdentity meant;
         private final String address;
         private final long timeoutNanos;
 
-        Way(String address, long timeoutNanos) {
+        Way(NodeIdentity meant, String address, long timeoutNanos) {
+            this.meant = meant;
             this.address = address;
             this.timeoutNanos = timeoutNanos;
         }
 
         private <T> CompletionStage<T> call(String what, SimulatedNetwork.Handler<T> handler) {
-            return network.call(from, address, what, timeoutNanos, true, handler);
+            return network.call(from, address, what, timeoutNanos, true, there -> {
+                NodeIdentity found = there.identities().cluster().get();
+                boolean isMeant = meant.node().isEmpty() ? found.is(meant) : !found.contradicts(meant);
+                return isMeant ? handler.apply(there) : refused(meant);
+            });
         }
 
         @Override

@@ -1,11 +1,12 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.storage.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The connection of a process to another node: one {@link SimulatedConnection} at a time, which is reopened after
- * increasing pauses when it breaks.
+ * increasing pauses when it breaks. It stands only if the storage at the address is the one that is meant.
  */
 final class ReconnectingLine {
     private static final long FIRST_BACKOFF_NANOS = 50_000_000;
@@ -13,28 +14,34 @@ final class ReconnectingLine {
 
     private final SimulatedNetwork network;
     private final NodeProcess client;
-    private final Host host;
+    private final NodeIdentity meant;
+    private final String address;
     private @Nullable SimulatedConnection connection;
     private long backoffNanos = FIRST_BACKOFF_NANOS;
     private boolean closed;
 
     /** Begins to connect. */
-    ReconnectingLine(SimulatedNetwork network, NodeProcess client, Host host) {
+    ReconnectingLine(SimulatedNetwork network, NodeProcess client, NodeIdentity meant, String address) {
         this.network = network;
         this.client = client;
-        this.host = host;
+        this.meant = meant;
+        this.address = address;
         client.in(0, this::connect);
     }
 
     private void connect() {
+        Host host = network.hostAt(address);
         NodeProcess there = host.running();
-        if (closed || there == null || !there.isServing() || !isOpen()) {
+        if (closed || there == null || !there.isServing() || !isOpen(host)) {
             connectLater();
             return;
         }
         long handshakeNanos = 3 * network.weather().delayNanos(network.random());
         client.in(handshakeNanos, () -> {
-            if (there.isAlive() && isOpen()) {
+            if (!closed
+                    && there.isAlive()
+                    && isOpen(host)
+                    && there.services().identities().storage().get().is(meant)) {
                 backoffNanos = FIRST_BACKOFF_NANOS;
                 connection = new SimulatedConnection(network, client, there, this::lost);
                 network.trace().event(client.host().name(), "connected to " + host);
@@ -44,7 +51,7 @@ final class ReconnectingLine {
         });
     }
 
-    private boolean isOpen() {
+    private boolean isOpen(Host host) {
         return network.isOpen(client.host(), host) && network.isOpen(host, client.host());
     }
 
@@ -101,7 +108,8 @@ final class ReconnectingLine {
 
     /** Why a call does not go out while there is no connection. */
     Refusal unreachable() {
-        return new Refusal(Refusal.Reason.UNREACHABLE, 0, "there is no connection to " + host + "; nothing was sent");
+        return new Refusal(
+                Refusal.Reason.UNREACHABLE, 0, "there is no connection to " + address + "; nothing was sent");
     }
 
     void close() {

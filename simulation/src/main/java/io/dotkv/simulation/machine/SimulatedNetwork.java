@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,20 @@ public final class SimulatedNetwork {
         hosts.put(host.address(), host);
         cut = new boolean[hosts.size()][hosts.size()];
         return host;
+    }
+
+    /** Each of two hosts, on which nothing runs, gets the address of the other. */
+    public void swapAddresses(Host one, Host other) {
+        String address = one.address();
+        one.moveTo(other.address());
+        other.moveTo(address);
+        hosts.put(one.address(), one);
+        hosts.put(other.address(), other);
+    }
+
+    /** The host that has an address now. */
+    Host hostAt(String address) {
+        return Objects.requireNonNull(hosts.get(address), address);
     }
 
     public NetworkProfile weather() {

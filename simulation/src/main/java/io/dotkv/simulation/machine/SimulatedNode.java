@@ -44,7 +44,7 @@ public final class SimulatedNode {
             NodeId id, SimulationContext context, SimulatedDisk disk, SimulatedClock clock, RandomSource random) {
         this.id = id;
         this.context = context;
-        this.host = context.network().addHost(id.name());
+        this.host = context.network().addHost(context.hostNameOf(id));
         this.disk = disk;
         this.clock = clock;
         this.random = random;

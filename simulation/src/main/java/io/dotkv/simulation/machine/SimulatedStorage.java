@@ -1,6 +1,7 @@
 package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.TraceText;
@@ -44,9 +45,9 @@ final class SimulatedStorage implements Storage {
     private final ReconnectingLine line;
 
     /** Begins to connect. */
-    SimulatedStorage(SimulatedNetwork network, NodeProcess client, Host host) {
+    SimulatedStorage(SimulatedNetwork network, NodeProcess client, NodeIdentity meant, String address) {
         this.client = client;
-        this.line = new ReconnectingLine(network, client, host);
+        this.line = new ReconnectingLine(network, client, meant, address);
     }
 
     /** A request, with the deadline by the server's clock. */

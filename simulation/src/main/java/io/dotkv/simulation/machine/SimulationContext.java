@@ -39,7 +39,10 @@ public interface SimulationContext {
     /** The addresses through which nodes find each other. */
     List<String> seeds();
 
-    SimulatedNode node(NodeId id);
+    /** The name of the machine of a node, in traces and in its first address. */
+    default String hostNameOf(NodeId node) {
+        return node.name();
+    }
 
     /** The nodes that have left or were removed, as far as any node knows. */
     DepartedNodes departures();

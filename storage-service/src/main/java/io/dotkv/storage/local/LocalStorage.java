@@ -3,6 +3,7 @@ package io.dotkv.storage.local;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.Digests;
@@ -132,6 +133,16 @@ public final class LocalStorage implements Storage {
                 throw e;
             }
         });
+    }
+
+    /** The node that it works for; unknown before its first assignment, and the same ever after. */
+    public NodeIdentity identity() {
+        StorageState state = assigned.state();
+        return state == null
+                ? NodeIdentity.UNKNOWN
+                : new NodeIdentity(
+                        state.assignment().clusterId(),
+                        state.assignment().node().name());
     }
 
     /** Answers a request under the present state; refuses it while there is none. */

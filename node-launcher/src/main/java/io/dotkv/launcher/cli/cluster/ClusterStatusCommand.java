@@ -1,5 +1,6 @@
 package io.dotkv.launcher.cli.cluster;
 
+import com.google.common.base.Joiner;
 import io.dotkv.launcher.cli.cluster.ClusterStatusJson.ClusterSnapshot;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
@@ -14,13 +15,13 @@ import io.dotkv.launcher.cli.security.SecurityReport;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.ClusterSurvey;
+import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.NodeReport;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.MovePhase;
-import io.dotkv.proto.cluster.v1.Phase;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.KeptHints;
 import io.dotkv.proto.storage.v1.StorageHealth;
@@ -99,12 +100,12 @@ public final class ClusterStatusCommand extends ConsoleCommand {
         ClusterSurvey survey = new ClusterSurvey(client);
         survey.askEndpoints();
         Collection<GetClusterResponse> views = survey.views();
-        Set<String> clusters = views.stream()
-                .filter(view -> view.getPhase() == Phase.FORMED)
-                .map(GetClusterResponse::getClusterId)
-                .collect(Collectors.toSet());
+        Collection<List<Endpoint>> clusters = survey.endpointsByCluster().values();
         if (clusters.size() > 1) {
-            console.say("the endpoints belong to " + clusters.size() + " different clusters; ask about one at a time.");
+            console.say("the endpoints belong to " + clusters.size() + " different clusters; ask about one at a time: "
+                    + clusters.stream()
+                            .map(each -> "--endpoint " + Joiner.on(',').join(each))
+                            .collect(Collectors.joining(" or ")));
             return ExitCode.REFUSED;
         }
         List<NodeReport> reports = survey.lookAtMembers();
@@ -191,6 +192,7 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                                 .flatMap(storage -> hints(report.node(), storage))
                                 .ifPresent(console.out()::println));
                 console.out().println();
+                TakenAddresses.of(seen.members(), seen.views()).sentences().forEach(console.out()::println);
                 tellMoves(seen);
                 // A new replica lacks old writes until it has copied them.
                 if (seen.layout().getPartitionsList().stream()

@@ -39,6 +39,11 @@ final class ClusterStatusJson {
                 seen.members().stream().map(report -> node(report, seen, lags)).toList());
         json.putAll(seen.moves().json());
         json.put("security", seen.security().json());
+        json.put(
+                "mismatches",
+                TakenAddresses.of(seen.members(), seen.views()).mismatches().stream()
+                        .map(each -> Json.fields(each, "address node foundNode foundClusterId"))
+                        .toList());
         json.put("movesPaused", seen.layout().getMoves().getPaused());
         json.put(
                 "departed",
