@@ -81,9 +81,9 @@ public final class Timers {
         set--;
     }
 
-    /** Runs a task on the scheduler after a pause. For rare ones that are never stopped. */
-    public void run(Runnable task, long delayNanos) {
-        scheduler.schedule(task, delayNanos);
+    /** Runs a task on the scheduler after a pause. For rare ones. */
+    public Scheduler.Cancellable run(Runnable task, long delayNanos) {
+        return scheduler.schedule(task, delayNanos);
     }
 
     private void turn() {

@@ -2,26 +2,47 @@ package io.dotkv.replication.strict;
 
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.request.RequestAdmission;
 import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Receipt;
 import io.dotkv.storage.strict.Transaction;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Unique numbers from 1 on. Each sequence is a strict counter, of which a node can cache a block. Any thread. */
+/**
+ * Unique numbers from 1 on. Each sequence is a strict counter, of which a node can cache a block. A node reserves one
+ * block of a sequence at a time. Requests that arrive meanwhile wait for it, and the next block covers all that are
+ * left.
+ *
+ * <p>Any thread. Stages are completed outside of the lock.
+ */
 public final class Sequences {
-    private static final int MOST_BLOCKS = 10_000;
+    private static final int MOST_CACHES = 10_000;
+    private static final String SUBJECT = "The request for numbers";
 
     private final StrictKeys keys;
-    private final LinkedHashMap<Bytes, Block> blocks = new LinkedHashMap<>();
+    private final LinkedHashMap<Bytes, SequenceCache> caches = new LinkedHashMap<>();
+
+    /** Has an entry for each sequence of which a block is being reserved: the requests that wait, the oldest first. */
+    private final Map<Bytes, Set<Request>> waiting = new LinkedHashMap<>();
 
     /** Consecutive numbers, both ends included. */
     public record Block(long first, long last) {}
+
+    private record Request(
+            int count, int cache, long after, long deadlineNanos, CompletableFuture<Result<Block>> result) {}
 
     public Sequences(StrictKeys keys) {
         this.keys = keys;
@@ -37,24 +58,12 @@ public final class Sequences {
         Optional<Block> cached = cache == 0 ? Optional.empty() : take(name, count, after);
         if (cached.isPresent()) {
             return Result.done(cached.get());
+        } else if (cache > count) {
+            return await(name, new Request(count, cache, after, deadlineNanos, new CompletableFuture<>()));
         }
-        int reserved = Math.max(count, cache);
-        Transaction reserve =
-                Transaction.of(new Transaction.Increment(Bytes.EMPTY, reserved, 1, Long.MAX_VALUE - 1, 0));
-        return Result.then(keys.write(KeySpace.SEQUENCES.row(name), reserve, deadlineNanos), chosen -> {
-            Receipt receipt = chosen.receipt().orElseThrow();
-            long first = receipt.isApplied() ? receipt.numbers().getFirst() - reserved + 1 : 0;
-            if (first <= after) {
-                return Result.refused(new Failure(
-                        Failure.Reason.CHANGE_IMPOSSIBLE,
-                        receipt.isApplied()
-                                ? "The sequence has never returned " + after
-                                        + ". Pass a number of this sequence as after."
-                                : "The sequence has no numbers left."));
-            }
-            keep(name, new Block(first + count, first + reserved - 1));
-            return Result.done(new Block(first, first + count - 1));
-        });
+        return Result.then(
+                reserve(name, count, deadlineNanos),
+                block -> block.first > after ? Result.done(block) : Result.refused(neverReturned(after)));
     }
 
     /** The number in the group of a sequence; 0 if there is none. */
@@ -65,20 +74,128 @@ public final class Sequences {
     }
 
     private synchronized Optional<Block> take(Bytes name, int count, long after) {
-        Block block = blocks.get(name);
-        if (block == null || block.first <= after || block.last - block.first + 1 < count) {
-            return Optional.empty();
-        }
-        blocks.putLast(name, new Block(block.first + count, block.last));
-        return Optional.of(new Block(block.first, block.first + count - 1));
+        return caches.containsKey(name) ? cacheOf(name).take(count, after) : Optional.empty();
     }
 
-    private synchronized void keep(Bytes name, Block block) {
-        if (block.first <= block.last) {
-            blocks.merge(name, block, (one, other) -> one.first > other.first ? one : other);
+    private synchronized SequenceCache cacheOf(Bytes name) {
+        SequenceCache cache = caches.computeIfAbsent(name, first -> new SequenceCache());
+        caches.putLast(name, cache);
+        if (caches.size() > MOST_CACHES) {
+            caches.pollFirstEntry();
         }
-        if (blocks.size() > MOST_BLOCKS) {
-            blocks.pollFirstEntry();
+        return cache;
+    }
+
+    private CompletionStage<Result<Block>> await(Bytes name, Request request) {
+        RequestAdmission admission = keys.port().admission();
+        if (!admission.enter(name.length())) {
+            return Result.refused(keys.shed(SUBJECT));
         }
+        var _ = request.result.whenComplete((answer, cancelled) -> {
+            forget(name, request);
+            admission.leave(name.length());
+            admission.done();
+        });
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = !waiting.containsKey(name);
+            waiting.computeIfAbsent(name, first -> new LinkedHashSet<>()).add(request);
+        }
+        if (isFirst) {
+            serve(name);
+        } else {
+            endAtDeadline(request);
+        }
+        return request.result;
+    }
+
+    /** The reservation that it waits for can have the later deadline of another request. */
+    private void endAtDeadline(Request request) {
+        Failure late = new Failure(
+                Failure.Reason.DEADLINE, SUBJECT + " reached no majority to reserve a block before its deadline.");
+        Scheduler.Cancellable timer = keys.port()
+                .timers()
+                .run(
+                        () -> request.result.complete(new Result.Failed<>(late, false)),
+                        request.deadlineNanos - keys.port().clock().monotonicNanos());
+        var _ = request.result.whenComplete((answer, cancelled) -> timer.cancel());
+    }
+
+    private synchronized void forget(Bytes name, Request request) {
+        Set<Request> others = waiting.get(name);
+        if (others != null) {
+            others.remove(request);
+        }
+    }
+
+    /** Answers the waiting requests from the cache, and reserves a block for the others. */
+    private void serve(Bytes name) {
+        Map<Request, Block> served = new LinkedHashMap<>();
+        List<Request> left = new ArrayList<>();
+        long size = 0;
+        synchronized (this) {
+            SequenceCache cache = cacheOf(name);
+            for (Request request : waiting.getOrDefault(name, Set.of())) {
+                cache.take(request.count, request.after)
+                        .ifPresentOrElse(block -> served.put(request, block), () -> left.add(request));
+            }
+            for (Request request : left) {
+                size = Math.max(size, cache.wanted(request.count, request.cache, request.after));
+            }
+            if (left.isEmpty()) {
+                waiting.remove(name);
+            }
+        }
+        served.forEach((request, block) -> request.result.complete(new Result.Done<>(block)));
+        if (!left.isEmpty()) {
+            refill(name, Math.max(size, left.stream().mapToLong(Request::count).sum()), left);
+        }
+    }
+
+    private void refill(Bytes name, long size, List<Request> requests) {
+        long deadlineNanos = requests.stream()
+                .mapToLong(Request::deadlineNanos)
+                .reduce((one, other) -> one - other > 0 ? one : other)
+                .orElseThrow();
+        var _ = reserve(name, size, deadlineNanos).thenAccept(reserved -> {
+            share(name, reserved, requests).forEach((request, result) -> request.result.complete(result));
+            serve(name);
+        });
+    }
+
+    /** The requests that a block was reserved for get their numbers before all others. */
+    private synchronized Map<Request, Result<Block>> share(Bytes name, Result<Block> reserved, List<Request> requests) {
+        Map<Request, Result<Block>> results = new LinkedHashMap<>();
+        if (reserved instanceof Result.Done<Block>(Block block)) {
+            SequenceCache cache = cacheOf(name);
+            cache.add(block);
+            requests.forEach(request -> results.put(
+                    request,
+                    cache.take(request.count, request.after)
+                            .<Result<Block>>map(Result.Done::new)
+                            .orElseGet(() -> new Result.Failed<>(neverReturned(request.after), false))));
+        } else {
+            requests.forEach(request -> results.put(request, reserved));
+        }
+        return results;
+    }
+
+    private CompletionStage<Result<Block>> reserve(Bytes name, long size, long deadlineNanos) {
+        Transaction add = Transaction.of(new Transaction.Increment(Bytes.EMPTY, size, 1, Long.MAX_VALUE - 1, 0));
+        return Result.then(keys.write(KeySpace.SEQUENCES.row(name), add, deadlineNanos), chosen -> {
+            Receipt receipt = chosen.receipt().orElseThrow();
+            if (!receipt.isApplied()) {
+                return Result.refused(
+                        new Failure(Failure.Reason.CHANGE_IMPOSSIBLE, "The sequence has no numbers left."));
+            }
+            long last = receipt.numbers().getFirst();
+            return Result.done(new Block(last - size + 1, last));
+        });
+    }
+
+    private static Failure neverReturned(long after) {
+        return new Failure(
+                Failure.Reason.CHANGE_IMPOSSIBLE,
+                "The sequence has never returned " + after + ". Pass a number of this sequence as after.");
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.replication.strict;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.replication.Failure;
 import io.dotkv.replication.paxos.Chosen;
 import io.dotkv.replication.paxos.ProposerRoute;
 import io.dotkv.replication.paxos.Result;
@@ -68,8 +69,7 @@ public final class StrictKeys {
         } else if (call.deadlineNanos() - port.clock().monotonicNanos() <= 0) {
             return Result.refused(FailureMessages.expired(call.subject()));
         } else if (!port.admission().enter(call.transaction().sizeBytes())) {
-            port.counters().shed.increment();
-            return Result.refused(FailureMessages.overloaded(call.subject(), "too many requests"));
+            return Result.refused(shed(call.subject()));
         }
         PartitionId partition = topology.partitionOf(call.row());
         ProposerRoute route = route(partition);
@@ -80,6 +80,14 @@ public final class StrictKeys {
         CompletionStage<Result<Chosen>> result = new PendingTransaction(named, partition, route, port).start();
         var _ = result.whenComplete((answer, cancelled) -> route.close(named.id()));
         return result;
+    }
+
+    /** Counts a request that was not admitted, and says why. */
+    Failure shed(String subject) {
+        port.counters().shed.increment();
+        return port.admission().isClosed()
+                ? FailureMessages.stopping(subject)
+                : FailureMessages.overloaded(subject, "too many requests");
     }
 
     ProposerRoute route(PartitionId partition) {
