@@ -5,6 +5,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.storage.Mutation;
 import io.dotkv.storage.ScanRange;
 import java.util.Optional;
+import java.util.Set;
 
 /** An operation that a client can request. Deadlines are monotonic nanoseconds of this process. */
 public sealed interface Operation {
@@ -109,7 +110,7 @@ public sealed interface Operation {
      * @param prefix keys that begin with this only
      * @param page where the page before ended; empty for the first
      * @param pageSize at most so many keys, positive
-     * @param maxBytes how large the answer may be
+     * @param portion how large the answer may be, and whether it may omit values of a key
      * @param withContent whether each entry has all that is under its key, instead of its plain values
      * @param range the bounds and the direction
      */
@@ -118,7 +119,7 @@ public sealed interface Operation {
             Optional<PageToken> page,
             int pageSize,
             Consistency level,
-            int maxBytes,
+            Portion portion,
             boolean withContent,
             long deadlineNanos,
             ScanRange range)
@@ -132,12 +133,25 @@ public sealed interface Operation {
                 int maxBytes,
                 boolean withContent,
                 long deadlineNanos) {
-            this(prefix, page, pageSize, level, maxBytes, withContent, deadlineNanos, ScanRange.ALL);
+            this(
+                    prefix,
+                    page,
+                    pageSize,
+                    level,
+                    new Portion(maxBytes, Set.of()),
+                    withContent,
+                    deadlineNanos,
+                    ScanRange.ALL);
         }
 
         /** A scan of plain values whose pages may be as large as they become. */
         public Scan(Bytes prefix, Optional<PageToken> page, int pageSize, Consistency level, long deadlineNanos) {
             this(prefix, page, pageSize, level, Portion.MOST_BYTES, false, deadlineNanos);
+        }
+
+        /** How large the answer may be. */
+        public int maxBytes() {
+            return (int) portion.bytes();
         }
     }
 }

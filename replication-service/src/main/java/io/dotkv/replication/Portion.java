@@ -13,8 +13,10 @@ import java.util.Set;
  *
  * @param bytes of the whole answer at most
  * @param dots only the values of these events; all when empty
+ * @param mayOmit whether the client knows of partial answers. One that does not would take a part for all values, so it
+ *     gets all, also beyond the limit
  */
-public record Portion(long bytes, Set<Dot> dots) {
+public record Portion(long bytes, Set<Dot> dots, boolean mayOmit) {
     /** The largest message between two processes, and so the most that anybody takes. */
     public static final int MOST_BYTES = 64 << 20;
 
@@ -31,6 +33,11 @@ public record Portion(long bytes, Set<Dot> dots) {
 
     public Portion {
         dots = ImmutableSet.copyOf(dots);
+    }
+
+    /** For a client that knows of partial answers. */
+    public Portion(long bytes, Set<Dot> dots) {
+        this(bytes, dots, true);
     }
 
     /** The values that are given, and the others. */
@@ -70,8 +77,8 @@ public record Portion(long bytes, Set<Dot> dots) {
     }
 
     /** What is left for others when this has been given. */
-    Portion without(long givenBytes) {
-        return new Portion(bytes - givenBytes, dots);
+    public Portion without(long givenBytes) {
+        return new Portion(bytes - givenBytes, dots, mayOmit);
     }
 
     /** About how large the value is in an answer; no less than it is. */

@@ -18,12 +18,14 @@ import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ReadResponse;
 import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import java.util.function.BiConsumer;
 
 /** One call for many keys. It runs the service's operations for single keys, all with the same deadline. */
 record BatchRpc(ReplicationGrpcService service, AnswerRoom.Share room, long deadlineNanos) {
     void getMany(GetManyRequest request, RpcAnswer<GetManyResponse> answer) {
-        BiConsumer<GetRequest, RpcAnswer<GetResponse>> get = (one, slot) -> service.get(one, deadlineNanos, slot);
+        BiConsumer<GetRequest, RpcAnswer<GetResponse>> get =
+                (one, slot) -> service.get(ReplicationRequestCodec.allowingParts(one), deadlineNanos, slot);
         try {
             BatchGets results = new BatchGets(request.getGetsCount(), BatchCodec.answerBytes(request), room);
             new BatchRun<>(request.getGetsList(), get, results, room, answer).start();

@@ -5,6 +5,7 @@ import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
+import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import java.util.concurrent.CompletionStage;
 
 /** The answer to a put with a condition. If that does not hold, it reads the key and adds the current values. */
@@ -31,7 +32,7 @@ record ConditionalPut(
                 .setRawKey(request.hasKey() ? request.getKeyBytes() : request.getRawKey())
                 .setConsistency(request.getConsistency())
                 .build();
-        service.get(get, deadlineNanos, new RpcAnswer<>() {
+        service.get(ReplicationRequestCodec.allowingParts(get), deadlineNanos, new RpcAnswer<>() {
             @Override
             public void begun(CompletionStage<?> operation) {}
 

@@ -24,7 +24,6 @@ import io.dotkv.storage.RowPage.KeyedRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -203,8 +202,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     private Entry entry(KeyedRow keyed) throws MalformedException {
-        PlainView plain = PlainView.of(keyed.row())
-                .within(new Portion(scan.maxBytes() - FRAME_BYTES - 2L * Key.MAX_BYTES, Set.of()));
+        PlainView plain = PlainView.of(keyed.row()).within(scan.portion().without(FRAME_BYTES + 2L * Key.MAX_BYTES));
         boolean withContent = scan.withContent() && sizeOf(keyed) <= scan.maxBytes() - FRAME_BYTES;
         return new Entry(
                 keyed.key(),

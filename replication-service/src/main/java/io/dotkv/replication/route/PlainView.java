@@ -40,7 +40,7 @@ public record PlainView(List<Leaf> values, List<DataType> types, DotSet context,
     /** As much of it as an answer may have. */
     public PlainView within(Portion portion) {
         Portion.Split split = portion.of(values);
-        if (split.leftOut().isEmpty()) {
+        if (split.leftOut().isEmpty() || !portion.mayOmit()) {
             return this;
         }
         DotSet spared = DotSet.EMPTY;

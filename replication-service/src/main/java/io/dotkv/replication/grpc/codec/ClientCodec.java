@@ -32,6 +32,7 @@ import io.dotkv.replication.Failure;
 import io.dotkv.replication.Failure.Reason;
 import io.dotkv.replication.Operation;
 import io.dotkv.replication.PageToken;
+import io.dotkv.replication.Portion;
 import io.dotkv.replication.ReadResult;
 import io.dotkv.replication.ScanResult;
 import io.dotkv.replication.WriteResult;
@@ -89,7 +90,7 @@ public final class ClientCodec {
                 .setContext(read.session().map(ContextToken::text).orElse(""))
                 .setMonotonic(read.monotonic())
                 .setForm(Form.RAW)
-                .setMaxAnswerBytes((int) read.portion().bytes())
+                .setMaxAnswerBytes(maxAnswerBytes(read.portion()))
                 .addAllDots(read.portion().dots().stream()
                         .map(Dot::toString)
                         .sorted()
@@ -108,8 +109,13 @@ public final class ClientCodec {
                 .setConsistency(ConsistencyCodec.encode(scan.level()))
                 .setWithContent(scan.withContent())
                 .setForm(Form.RAW)
-                .setMaxAnswerBytes(scan.maxBytes())
+                .setMaxAnswerBytes(maxAnswerBytes(scan.portion()))
                 .build();
+    }
+
+    /** A request with a limit allows partial answers. */
+    private static int maxAnswerBytes(Portion portion) {
+        return portion.mayOmit() ? (int) portion.bytes() : 0;
     }
 
     public static WriteResult put(PutResponse response) {

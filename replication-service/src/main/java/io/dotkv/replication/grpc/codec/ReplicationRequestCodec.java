@@ -126,8 +126,10 @@ public final class ReplicationRequestCodec {
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Consistency level = check.level(request.getConsistency());
         check.form(request.getForm());
-        Portion portion =
-                new Portion(answerBytes(request.getMaxAnswerBytes(), check), check.dots(request.getDotsList()));
+        Portion portion = new Portion(
+                answerBytes(request.getMaxAnswerBytes(), check),
+                check.dots(request.getDotsList()),
+                request.getMaxAnswerBytes() != 0 || request.getDotsCount() > 0);
         return new Operation.Read(
                 check.passed(key),
                 level,
@@ -193,7 +195,9 @@ public final class ReplicationRequestCodec {
         }
         Consistency level = check.level(request.getConsistency());
         check.form(request.getForm());
-        int maxBytes = answerBytes(request.getMaxAnswerBytes(), check);
+        // A client that knows one of these fields also knows left_out.
+        boolean mayOmit = request.getMaxAnswerBytes() != 0 || request.getWithContent() || !range.equals(ScanRange.ALL);
+        Portion portion = new Portion(answerBytes(request.getMaxAnswerBytes(), check), Set.of(), mayOmit);
         check.passed();
         String page = request.getPageToken();
         return new Operation.Scan(
@@ -201,7 +205,7 @@ public final class ReplicationRequestCodec {
                 page.isEmpty() ? Optional.empty() : Optional.of(new PageToken(page)),
                 request.getPageSize() == 0 ? DEFAULT_PAGE : request.getPageSize(),
                 level,
-                maxBytes,
+                portion,
                 request.getWithContent(),
                 deadlineNanos,
                 range);
@@ -214,6 +218,13 @@ public final class ReplicationRequestCodec {
             check.wrong("start", "is above end: start is the lower bound, also in a reverse scan");
         }
         return new ScanRange(start, end, request.getReverse());
+    }
+
+    /** The get as a part of a batch or of a conditional put. Clients that know these also know left_out. */
+    public static GetRequest allowingParts(GetRequest get) {
+        return get.getMaxAnswerBytes() == 0
+                ? get.toBuilder().setMaxAnswerBytes(DEFAULT_ANSWER_BYTES).build()
+                : get;
     }
 
     /** How large an answer may be. */
