@@ -12,6 +12,7 @@ import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.encoding.NewerFormatException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,8 @@ public final class ClusterRecovery {
             return saved.isEmpty()
                     ? Optional.empty()
                     : Optional.of(form.decode(saved.get().content().array()));
+        } catch (NewerFormatException e) {
+            throw StateLoader.ofNewerFormat(e);
         } catch (MalformedException e) {
             throw new IOException("The saved state of the cluster layer is damaged: " + e.getMessage(), e);
         }

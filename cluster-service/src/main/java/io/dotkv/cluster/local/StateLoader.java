@@ -11,6 +11,7 @@ import io.dotkv.cluster.register.state.AcceptorId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.encoding.NewerFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -112,9 +113,18 @@ final class StateLoader {
     private <T> T decoded(Saved saved, Form<T> form) throws IOException {
         try {
             return form.decode(saved.content().array());
+        } catch (NewerFormatException e) {
+            throw ofNewerFormat(e);
         } catch (MalformedException e) {
             throw damaged(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    static IOException ofNewerFormat(NewerFormatException cause) {
+        return new IOException(
+                "The saved state of the cluster layer has a newer format: " + cause.getMessage() + ". "
+                        + NewerFormatException.ADVICE,
+                cause);
     }
 
     private IOException damaged(String why, @Nullable MalformedException cause) {

@@ -4,7 +4,7 @@ package io.dotkv.kernel.encoding;
  * The bytes are not a valid encoding: truncated, altered, or of another origin. The message says what is wrong with
  * them.
  */
-public final class MalformedException extends Exception {
+public sealed class MalformedException extends Exception permits NewerFormatException {
     private static final long serialVersionUID = 1;
 
     public MalformedException(String message) {

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.encoding.NewerFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -74,7 +75,11 @@ public final class DurableFile {
                 throw damaged("it does not start with the expected magic bytes");
             }
             int version = reader.readInt();
-            if (version != formatVersion) {
+            if (version > formatVersion) {
+                throw new IOException("The file " + path + " has the newer format " + version
+                        + ", and this program knows format " + formatVersion + ". " + NewerFormatException.ADVICE);
+            }
+            if (version < formatVersion) {
                 throw new IOException(
                         "The file " + path + " is of format " + version + ", and this program knows format "
                                 + formatVersion + ". Start the version of DotKV that wrote it.");

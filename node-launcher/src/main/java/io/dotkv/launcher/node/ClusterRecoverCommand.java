@@ -130,6 +130,7 @@ public final class ClusterRecoverCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
+        FolderFormat.check(data);
         try (FileClusterStore store = new FileClusterStore(data.resolve("cluster"), false)) {
             store.lock();
             return recover(new ClusterRecovery(store));

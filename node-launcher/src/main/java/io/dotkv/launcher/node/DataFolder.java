@@ -28,15 +28,18 @@ final class DataFolder {
     /**
      * Makes it when it is missing.
      *
-     * @throws IOException when it was made by another engine, and then nothing was touched, or it cannot be made
+     * @throws IOException when it was made by another engine or a later release, and then nothing was touched, or it
+     *     cannot be made
      */
     static void prepare(NodeSettings settings) throws IOException {
+        FolderFormat.check(settings.data());
         DataFolder folder = new DataFolder(settings);
         boolean isInMemory = settings.storage().engine() == NodeSettings.EngineKind.MEMORY;
         if (settings.runs(Service.STORAGE)) {
             folder.checkEngine(isInMemory);
         }
         folder.makePrivate();
+        FolderFormat.raise(settings);
         if (settings.runs(Service.STORAGE) && isInMemory) {
             new DurableFile(folder.memoryMark(), FORMAT).write(new byte[0]);
         }

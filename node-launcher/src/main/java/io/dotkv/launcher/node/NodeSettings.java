@@ -100,7 +100,7 @@ record NodeSettings(
                     Long.toString(requests.defaultDeadline().toMillis()));
             shared.put("max-deadline-ms", Long.toString(requests.maxDeadline().toMillis()));
         }
-        return new ProcessInfo(version == null ? "" : version, current.over(shared));
+        return new ProcessInfo(version == null ? "" : version, FolderFormat.CURRENT, current.over(shared));
     }
 
     boolean runs(Service service) {

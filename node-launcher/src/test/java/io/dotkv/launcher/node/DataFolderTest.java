@@ -3,7 +3,10 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.Run;
 import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.replication.ReplicationStatus;
@@ -26,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** What a node makes of its data folder at a start, with all of its layers and real files, in this process. */
@@ -137,6 +142,50 @@ class DataFolderTest {
                 .hasMessageContaining("DOTKV_ENGINE");
         assertThat(files()).isEqualTo(before);
         new Started(settings()).work().close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"storage", "cluster"})
+    void aFolderOfANewerFormatIsRefusedAsThatBeforeAnythingIsTouched(String layer) throws IOException {
+        new Started(settings()).work().close();
+        DurableFile format = new DurableFile(data.resolve(layer).resolve("format"), 1);
+        assertThat(format.read().orElseThrow()).containsExactly(FolderFormat.CURRENT);
+        format.write(new byte[] {FolderFormat.CURRENT + 1});
+        Map<Path, Long> before = files();
+        assertRefusedAsNewer();
+        assertThat(files()).isEqualTo(before);
+
+        format.write(new byte[] {FolderFormat.CURRENT - 1});
+        new Started(settings()).work().close();
+        assertThat(format.read().orElseThrow()).containsExactly(FolderFormat.CURRENT);
+    }
+
+    @Test
+    void aFileOfANewerVersionIsNotTakenForDamage() throws IOException {
+        new Started(settings()).work().close();
+        for (String name : List.of("cluster/cluster.agreed", "cluster/cluster.acceptor")) {
+            DurableFile file = new DurableFile(data.resolve(name), 2);
+            byte[] content = file.read().orElseThrow();
+            ByteWriter newer = new ByteWriter(8);
+            newer.writeByte(100);
+            newer.writeChecksum();
+            file.write(newer.toByteArray());
+            assertRefusedAsNewer();
+            new DurableFile(data.resolve(name), 100).write(content);
+            assertRefusedAsNewer();
+            file.write(content);
+        }
+        new Started(settings()).work().close();
+    }
+
+    private void assertRefusedAsNewer() {
+        assertThatThrownBy(() -> new Started(settings()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("newer format", "do not move")
+                .hasMessageNotContainingAny("is damaged", "away");
+        Run recovery = Run.of("cluster", "recover", "--data", data.toString(), "--lost", "other", "--yes");
+        assertThat(recovery.exitCode()).isEqualTo(7);
+        assertThat(recovery.err()).contains("newer format");
     }
 
     @Test

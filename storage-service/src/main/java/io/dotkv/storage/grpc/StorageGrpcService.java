@@ -282,6 +282,7 @@ public final class StorageGrpcService extends StorageServiceGrpc.StorageServiceI
                 storage::describe,
                 description -> StorageAnswerCodec.encode(description).toBuilder()
                         .setVersion(facts.version())
+                        .setFormat(facts.format())
                         .putAllSettings(facts.settings())
                         .setMemory(memory.message())
                         .build(),

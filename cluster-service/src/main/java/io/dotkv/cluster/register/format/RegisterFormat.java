@@ -39,6 +39,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.encoding.NewerFormatException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,12 @@ public final class RegisterFormat {
 
     /** The version of states in which partitions did not move: also without the line before. */
     private static final int FIXED_LAYOUT = 1;
+
+    /**
+     * What every cluster of that version was to have. It stored only the replicas that it had, and those are fewer if
+     * fewer nodes formed it.
+     */
+    private static final int FIXED_REPLICAS = 3;
 
     private RegisterFormat() {}
 
@@ -156,7 +163,10 @@ public final class RegisterFormat {
     private static <T> T decode(byte[] encoded, String what, Body<T> body) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded);
         int version = reader.readByte();
-        if (version < FIXED_LAYOUT || version > VERSION) {
+        if (version > VERSION) {
+            throw new NewerFormatException(what + " of unknown version " + version);
+        }
+        if (version < FIXED_LAYOUT) {
             throw new MalformedException(what + " of unknown version " + version);
         }
         try {
@@ -295,6 +305,7 @@ public final class RegisterFormat {
         Retirements retirements = readRetirements(reader);
         if (version == FIXED_LAYOUT) {
             retirements = withAllEnds(retirements, layout);
+            layout = layout.withReplicas(Math.max(layout.replicas(), FIXED_REPLICAS));
         } else {
             layout = layout.withReplicas(readNumber(reader));
             SortedMap<Integer, MemberRole> roles =

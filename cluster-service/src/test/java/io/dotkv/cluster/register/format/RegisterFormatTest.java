@@ -14,6 +14,7 @@ import io.dotkv.cluster.register.state.AccessChange;
 import io.dotkv.cluster.register.state.AccessRecord;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.register.state.LayoutChange;
+import io.dotkv.cluster.register.state.LayoutPlan;
 import io.dotkv.cluster.register.state.MemberChange;
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.cluster.register.state.RetirementChange;
@@ -25,6 +26,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.encoding.NewerFormatException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Samples;
@@ -89,6 +91,29 @@ class RegisterFormatTest {
                 States.open(1, 2, 9, end).retirement().within(state.layout().which(placement -> placement.isHeldBy(1)));
         assertThat(RegisterFormat.decodeState(HexFormat.of().parseHex(FIRST_VERSION)))
                 .isEqualTo(States.after(state, new RetirementChange.Open(retirement, 1)));
+    }
+
+    /** The first version stored no number of replicas to have: it was always three. */
+    @Test
+    void aSingleNodeOfTheFirstVersionGrowsToThreeReplicas() throws MalformedException {
+        byte[] second = RegisterFormat.encode(States.formedBy("a"));
+        // Without the replicas wanted and the empty list of roles.
+        byte[] first = Arrays.copyOf(second, second.length - 2);
+        first[0] = 1;
+        seal(first);
+        ClusterState grown = States.after(RegisterFormat.decodeState(first), States.join("b"), States.join("c"));
+        assertThat(LayoutPlan.of(grown, _ -> true).values())
+                .hasSize(grown.layout().partitions())
+                .allSatisfy(replicas -> assertThat(replicas).containsExactlyInAnyOrder(1, 2, 3));
+    }
+
+    @Test
+    void aClusterThatChoseOneReplicaKeepsIt() throws MalformedException {
+        ClusterState state = States.after(States.formedBy("a"), new LayoutChange.SetWantedReplicas(3, 1));
+        assertThat(RegisterFormat.decodeState(RegisterFormat.encode(state))
+                        .layout()
+                        .replicas())
+                .isEqualTo(1);
     }
 
     /** Nodes of the version before know it. */
@@ -158,7 +183,7 @@ class RegisterFormatTest {
         byte[] bytes = RegisterFormat.encode(States.formedBy("a"));
         bytes[0] = 9;
         seal(bytes);
-        assertThatExceptionOfType(MalformedException.class)
+        assertThatExceptionOfType(NewerFormatException.class)
                 .isThrownBy(() -> RegisterFormat.decodeState(bytes))
                 .withMessageContaining("unknown version 9");
     }

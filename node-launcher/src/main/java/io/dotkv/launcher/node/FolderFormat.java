@@ -1,0 +1,70 @@
+package io.dotkv.launcher.node;
+
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.encoding.NewerFormatException;
+import io.dotkv.kernel.system.DurableFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The format of a data folder: one number for all encodings in it. A node reads it before any layer opens the folder,
+ * because a layer takes a row or record that it cannot decode for damage, and repairs it.
+ *
+ * <p>The storage and the cluster layer can run in different processes, so each has the number in its own subfolder.
+ * Folders of the formats 1 and 2 have none.
+ */
+final class FolderFormat {
+    /** A release raises it if it writes anything, on disk or to other nodes, that the release before cannot read. */
+    static final int CURRENT = 3;
+
+    private static final List<Service> LAYERS = List.of(Service.STORAGE, Service.CLUSTER);
+    private static final int FILE_FORMAT = 1;
+
+    private FolderFormat() {}
+
+    /**
+     * Changes nothing.
+     *
+     * @throws IOException when a later release has used the folder
+     */
+    static void check(Path data) throws IOException {
+        for (Service layer : LAYERS) {
+            long format = read(file(data, layer));
+            if (format > CURRENT) {
+                throw new IOException("the data folder " + data + " has the newer format " + format
+                        + ", and this version reads formats up to " + CURRENT + ". Nothing was changed. "
+                        + NewerFormatException.ADVICE);
+            }
+        }
+    }
+
+    /** Records the current format for the layers of this process, before they write anything in it. */
+    static void raise(NodeSettings settings) throws IOException {
+        for (Service layer : LAYERS) {
+            DurableFile file = file(settings.data(), layer);
+            if (settings.runs(layer) && read(file) < CURRENT) {
+                ByteWriter writer = new ByteWriter(1);
+                writer.writeVarint(CURRENT);
+                file.write(writer.toByteArray());
+            }
+        }
+    }
+
+    private static DurableFile file(Path data, Service layer) {
+        return new DurableFile(data.resolve(layer.toString()).resolve("format"), FILE_FORMAT);
+    }
+
+    /** 0 when there is no file. What follows the number is left to later releases. */
+    private static long read(DurableFile file) throws IOException {
+        Optional<byte[]> content = file.read();
+        try {
+            return content.isEmpty() ? 0 : new ByteReader(content.get()).readVarint();
+        } catch (MalformedException e) {
+            throw file.damaged(String.valueOf(e.getMessage()));
+        }
+    }
+}
