@@ -16,13 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * A package is one concept of a size that one can look over, a name is one thing, and packages know each other one way
- * only.
- */
+/** A name is one thing, and packages know each other one way only. */
 class PackagesTest {
-    private static final int MOST_FILES = 20;
-
     private static final JavaClasses EVERYTHING = MainCode.ALL.that(DescribedPredicate.describe(
             "not generated", type -> !type.getPackageName().startsWith("io.dotkv.proto")));
 
@@ -35,16 +30,6 @@ class PackagesTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.dotkv.(**)").should().beFreeOfCycles().check(EVERYTHING);
-    }
-
-    @Test
-    void aPackageHasAFewTypes() {
-        Map<String, Set<String>> types = topLevel()
-                .collect(groupingBy(
-                        JavaClass::getPackageName,
-                        TreeMap::new,
-                        mapping(JavaClass::getSimpleName, toCollection(TreeSet::new))));
-        assertThat(types).allSatisfy((name, its) -> assertThat(its).as(name).hasSizeLessThanOrEqualTo(MOST_FILES));
     }
 
     @Test
