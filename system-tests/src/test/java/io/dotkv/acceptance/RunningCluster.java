@@ -1,0 +1,120 @@
+package io.dotkv.acceptance;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.dotkv.proto.cluster.v1.Health;
+import io.dotkv.proto.replication.v1.Consistency;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Nodes n1, n2, … that formed a cluster, in a folder of their own. */
+final class RunningCluster implements AutoCloseable {
+    private static @Nullable RunningCluster shared;
+
+    private final Path folder;
+    private final String[] membership;
+    private final List<RunningNode> nodes = new ArrayList<>();
+
+    /** Three nodes that serve. */
+    RunningCluster(String... options) {
+        this(3, RunningNode::start, options);
+    }
+
+    /** So many nodes that serve, each started in this way. */
+    RunningCluster(int size, Consumer<RunningNode> start, String... options) {
+        try {
+            folder = Files.createTempDirectory("dotkv-cluster-");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<Integer> ports =
+                IntStream.range(0, size).mapToObj(_ -> RunningNode.freePort()).toList();
+        String seeds = ports.stream().limit(3).map(port -> "localhost:" + port).collect(Collectors.joining(","));
+        membership = size == 1 ? new String[0] : new String[] {"--seeds", seeds, "--expect", Integer.toString(size)};
+        String[] all = Stream.of(membership, options).flatMap(Stream::of).toArray(String[]::new);
+        ports.forEach(port -> nodes.add(new RunningNode("n" + (nodes.size() + 1), port, folder, all)));
+        try {
+            nodes.forEach(start);
+            nodes.forEach(RunningNode::awaitServing);
+        } catch (AssertionError notInTime) {
+            close();
+            throw notInTime;
+        }
+    }
+
+    /**
+     * Three nodes with default options, which all tests of this Java use one after the other. A test uses keys of its
+     * own, changes neither members nor settings, and does not close the cluster. It may leave nodes killed or paused:
+     * this call repairs them, so make it for each test, in a field that is not static.
+     */
+    static RunningCluster shared() {
+        if (shared == null) {
+            shared = new RunningCluster();
+            Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
+        }
+        RunningCluster cluster = shared;
+        cluster.repair();
+        for (RunningNode node : cluster.nodes) {
+            Calls.answered("a put at ALL", () -> Calls.put(node, "repaired", "yes", "", Consistency.ALL));
+        }
+        return cluster;
+    }
+
+    /** Where each node has its data, under its name. */
+    Path folder() {
+        return folder;
+    }
+
+    RunningNode node(int number) {
+        return nodes.get(number - 1);
+    }
+
+    List<RunningNode> nodes() {
+        return nodes;
+    }
+
+    /** Of all nodes, as the option {@code --endpoint} takes them. */
+    String endpoints() {
+        return nodes.stream().map(RunningNode::endpoint).collect(Collectors.joining(","));
+    }
+
+    /** A further node with its data in this folder, which is not started yet. */
+    RunningNode further(String name, Path in) {
+        return new RunningNode(name, RunningNode.freePort(), in, membership);
+    }
+
+    /** Starts what has stopped, resumes what is paused, and waits until each node knows that all are alive. */
+    void repair() {
+        nodes.stream().filter(RunningNode::isAlive).forEach(RunningNode::resume);
+        nodes.stream().filter(node -> !node.isAlive()).forEach(RunningNode::start);
+        nodes.forEach(RunningNode::awaitServing);
+        Calls.await("all know that all are alive", this::allSeeAllAlive);
+    }
+
+    boolean allSeeAllAlive() {
+        return allSeeAllAlive(nodes);
+    }
+
+    static boolean allSeeAllAlive(List<RunningNode> nodes) {
+        return nodes.stream().allMatch(node -> nodes.stream().allMatch(seen -> node.sees(seen.name(), Health.ALIVE)));
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(RunningNode::close);
+        try {
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.proto.replication.v1.Consistency;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts on data folders that are not what they should be, with real processes. */
+@Tag("acceptance")
+final class StartTest {
+    private static final String KEY = "start";
+
+    @Test
+    void aProcessOnACopyOfARunningNodesFolderEndsWithASentenceAndHarmsNobody() throws IOException {
+        RunningCluster cluster = RunningCluster.shared();
+        put(cluster.node(1), "apples");
+        // A running node adds and deletes files.
+        cluster.node(1).pause();
+        copy(cluster.folder().resolve("n1"), cluster.folder().resolve("copy/n1"));
+        cluster.node(1).resume();
+        cluster.repair();
+
+        try (RunningNode copy = cluster.further("n1", cluster.folder().resolve("copy"))) {
+            assertThat(copy.start().awaitEnd()).isNotZero();
+
+            assertThat(copy.logTail()).contains("the name n1 is taken").contains("copies of one data folder");
+        }
+        for (RunningNode node : cluster.nodes()) {
+            assertThat(node.isAlive()).isTrue();
+            put(node, "pears of " + node.name());
+            assertThat(get(node)).isEqualTo("pears of " + node.name());
+        }
+    }
+
+    @Test
+    void threeNodesInMemoryThatAreStartedAgainAtOnceAreEmptyAndWork() {
+        try (RunningCluster cluster = new RunningCluster("--engine", "memory")) {
+            put(cluster.node(1), "apples");
+            cluster.nodes().forEach(RunningNode::kill);
+            cluster.repair();
+            put(cluster.node(2), "pears");
+            assertThat(get(cluster.node(3))).isEqualTo("pears");
+        }
+    }
+
+    @Test
+    void aStartOnAnEmptyFolderTellsTheBootOnceAndAlarmsNobody(@TempDir Path folder) throws IOException {
+        Files.createDirectory(folder.resolve("n1"));
+        try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder)) {
+            assertThat(node.start().awaitServing().stop()).isZero();
+            List<String> lines = node.logLines();
+            assertThat(lines.stream().filter(line -> line.contains("actor 1.1")))
+                    .hasSize(1);
+            assertThat(lines).noneMatch(line -> line.contains("WARN") || line.contains("had access"));
+        }
+    }
+
+    /** Again and again, since a node that was just started may have to catch up first. */
+    private static void put(RunningNode node, String value) {
+        Calls.answered("a put through " + node.name(), () -> Calls.put(node, KEY, value, "", Consistency.ALL));
+    }
+
+    private static String get(RunningNode node) {
+        return Calls.answered(
+                "a get through " + node.name(),
+                () -> Calls.get(node, KEY, Consistency.QUORUM).getValues(0).getValue());
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : List.copyOf(files.toList())) {
+                Path target = to.resolve(from.relativize(file));
+                if (Files.isDirectory(file)) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(file, target);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aNodeServesAndStopsAlthoughNobodyReadsItsLog(@TempDir Path folder) throws Exception {
+        String pipe = folder.resolve("n1.log").toString();
+        assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+        try (RandomAccessFile _ = new RandomAccessFile(pipe, "rw");
+                RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder, "--engine=memory")) {
+            node.startWith("--slow-request-ms=0", "--slow-logs-per-second=10000");
+            Calls.await("the node serves", node::serves);
+
+            // Their lines fill the pipe twice.
+            for (int put = 0; put < 700; put++) {
+                Calls.put(node, "key", "value", "", Consistency.ONE);
+            }
+
+            assertThat(node.stop()).isZero();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.launcher.Run;
+import io.dotkv.launcher.client.Channels;
+import io.dotkv.launcher.client.Credentials;
+import io.dotkv.launcher.client.Endpoint;
+import io.dotkv.launcher.tls.CertificateName;
+import io.dotkv.launcher.tls.TlsFiles;
+import io.grpc.Channel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An authority in a folder, with the certificates, tokens and channels of a test. */
+final class TestCredentials implements AutoCloseable {
+    private final Path folder;
+    private final List<Channels> opened = new ArrayList<>();
+
+    TestCredentials(Path folder) {
+        this.folder = folder;
+        run(0, "cert create-ca ~/ca --cluster test");
+    }
+
+    /** Runs a command, in which ~ stands for the folder. */
+    Run run(int exitCode, String line) {
+        Run run = Run.of(words(line));
+        assertThat(run.exitCode()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(exitCode);
+        return run;
+    }
+
+    String[] words(String line) {
+        return Stream.of(line.split(" "))
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new);
+    }
+
+    /** Creates or renews the folder of a node. */
+    void node(String name) {
+        run(0, "cert create-node " + name + " --ca ~/ca --host localhost --out ~/" + name);
+    }
+
+    String serial(String name) throws IOException {
+        return CertificateName.serialOf(
+                TlsFiles.read(folder.resolve(name)).chain().getFirst());
+    }
+
+    Credentials of(String name, String token) throws IOException {
+        return Credentials.of(TlsFiles.read(folder.resolve(name)), token);
+    }
+
+    Channel channel(RunningNode node, Credentials credentials) {
+        Channels channels = new Channels(credentials);
+        opened.add(channels);
+        return channels.to(Endpoint.parse(node.endpoint()));
+    }
+
+    @Override
+    public void close() {
+        opened.forEach(Channels::close);
+    }
+}
