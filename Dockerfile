@@ -1,4 +1,4 @@
-# DotKV in a container, from the distribution that `make build` makes. `make image` does both.
+# DotKV in a container, from the distribution that `make sbom` makes. `make image` does both.
 FROM eclipse-temurin:25-jre AS base
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
 

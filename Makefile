@@ -1,21 +1,18 @@
 # DotKV. `make help` lists the targets.
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
+.DELETE_ON_ERROR:
 
-# The JDK 25 (or later) to build and run with: JAVA_HOME when it is one, else the first found in the usual places.
-JDK := $(shell for home in "$$JAVA_HOME" /usr/lib/jvm/* /opt/java/* /opt/jdk* $$HOME/.sdkman/candidates/java/* $$HOME/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do \
-	[ -x "$$home/bin/javac" ] || continue; \
-	version=$$("$$home/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'); \
-	[ "$${version:-0}" -ge 25 ] && { echo "$$home"; break; }; done)
+JDK := $(shell .mvn/find-jdk)
 MVN := JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow $(MAVEN_OPTS)" mvn -B -ntp
 
 .PHONY: help
 help: ## list the targets
-	@grep -hE '^[a-z-]++:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: jdk
 jdk:
-	@[ -n "$(JDK)" ] || { echo "DotKV needs a JDK 25 or later, and none was found in JAVA_HOME or the usual places." >&2; \
+	@[ -n "$(JDK)" ] || { echo "DotKV needs a JDK 25 or later, and none was found in JAVA_HOME, the usual places or the PATH." >&2; \
 	echo "Install one (for example the package temurin-25-jdk of the Adoptium project), or set JAVA_HOME to it." >&2; exit 1; }
 	@command -v mvn >/dev/null || { echo "DotKV is built by Maven 3.8.6 or later: install the package maven." >&2; exit 1; }
 
@@ -25,27 +22,41 @@ print-jdk:
 
 # Makes Maven print warnings and errors only.
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
+# Builds modules side by side.
+PARALLEL := -T 1C
 BUF := npx --yes @bufbuild/buf@1.75.0
 
-DISTRIBUTION := node-launcher/target/dotkv/lib/dotkv.jar
+HOME_OF_PROGRAM := node-launcher/target/dotkv
+DISTRIBUTION := $(HOME_OF_PROGRAM)/lib/dotkv.jar
+SBOM := $(HOME_OF_PROGRAM)/sbom.cdx.json
 # Class data cache from one start of the program. It halves the time of later starts, and is optional.
-CACHE := node-launcher/target/dotkv/lib/dotkv.aot
+CACHE := $(HOME_OF_PROGRAM)/lib/dotkv.aot
+SOURCES := $(shell find */src/main -type f) $(wildcard pom.xml */pom.xml)
 
 .PHONY: build
-build: jdk ## build the distribution into node-launcher/target/dotkv, without tests
-	@rm -f $(CACHE)
-	@echo "building DotKV; this takes a few minutes the first time"
-	@set -o pipefail; $(MVN) package -DskipTests | { grep --line-buffered -E '^\[INFO\] Building .*\[[0-9]+/[0-9]+\]$$|^\[(WARN|ERROR)|^[^[]' || true; }
-	@touch $(DISTRIBUTION)
+build: jdk ## build the distribution into node-launcher/target/dotkv, and nothing else
+	@rm -rf $(HOME_OF_PROGRAM)
+	@echo "building DotKV"
+	@set -o pipefail; $(MVN) $(PARALLEL) package -pl node-launcher -am -Dmaven.test.skip $(PROFILE) \
+	  | { grep --line-buffered -E '^\[INFO\] Building .*\[[0-9]+/[0-9]+\]$$|^\[ERROR|^[[:alpha:]]' || true; } \
+	  || { rm -f $(DISTRIBUTION); exit 1; }
 	@JAVA_HOME="$(JDK)" DOTKV_JAVA_OPTS="-XX:AOTCacheOutput=$(CACHE)" bin/dotkv get nothing --endpoint localhost:1 >/dev/null 2>&1 || true
 	@echo "built: bin/dotkv"
 
+$(DISTRIBUTION): $(SOURCES)
+	@$(MAKE) --no-print-directory build
+
+.PHONY: sbom
+sbom: $(SBOM) ## build the distribution with its software bill of materials
+$(SBOM): $(SOURCES)
+	@$(MAKE) --no-print-directory build PROFILE=-Psbom
+
 # Tests are unit and law tests unless they have a tag.
 SLOW := integration | acceptance | simulation
-MODULES := $(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml)
+MODULES := $(filter-out system-tests,$(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml))
 
 .PHONY: check
-check: jdk ## format check, compile, unit and law tests of the modules that changed since their last check
+check: jdk ## compile, and run the unit and law tests of the modules that changed since their last check
 	@touch .test-started
 	@changed=; for module in $(MODULES); do \
 	  [ -n "$$(find $$module/src $$module/pom.xml pom.xml -newer $$module/target/checked -print -quit 2>&1)" ] || continue; \
@@ -67,22 +78,29 @@ times:
 	echo "total time: $$(( $$(date +%s) - $$(stat -c %Y .test-started 2>/dev/null || stat -f %m .test-started) )) s"; rm -f .test-started
 
 .PHONY: test
-test: jdk ## run all tests; TAG=acceptance runs only those with a tag (integration, acceptance, simulation)
+test: jdk $(DISTRIBUTION) ## run all tests, those of a TAG (integration, simulation, acceptance), or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
 	@touch .test-started
-	$(MVN) verify $(if $(TAG),'-Dgroups=$(TAG)')
+	$(MVN) $(PARALLEL) --fail-at-end test $(if $(TAG),'-Dgroups=$(TAG)') \
+	  $(if $(TESTS),'-Dtest=$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) $(ARGS)
 	@$(MAKE) -s times
 
 .PHONY: soak
-soak: jdk ## run all tests with their long figures, and simulations for an hour; this takes hours
+soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
 	@touch .test-started
-	$(MVN) verify -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.membership.seconds=120 \
-	  -Ddotkv.retries=10000 -Ddotkv.kills=60 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
+	$(MVN) test -DforkCount=1 -Dtest.compiler= -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 \
+	  -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
 	$(MAKE) model RUNS=20000
 	.ci/reproducible-check
 
+.PHONY: lint
+lint: jdk proto-lint ## check the format, the width of prose and the protos, and compile with Error Prone and NullAway
+	find . \( -name target -o -name node_modules \) -prune -o \( -name '*.md' -o -name '*.java' \) -print0 | xargs -0 .ci/wrap --check
+	$(MVN) $(QUIET) $(PARALLEL) -Plint test-compile
+
 .PHONY: verify
-verify: proto-lint test ## run everything that a change must pass: format, proto lint, compatibility, architecture, tests; changes no file
+verify: lint sbom test ## run everything that a change must pass: lint, the SBOM and all tests; changes no source
+	.ci/supply-check
 
 .PHONY: fix
 fix: jdk ## format the sources
@@ -98,10 +116,6 @@ proto-lint: ## check the protos: style, comments, and compatibility with the bas
 proto-baseline: ## make the current protos the baseline for compatibility checks
 	cd proto && $(BUF) build -o baseline.binpb --exclude-source-info
 
-# The sources are newer than what was built, or nothing was built yet.
-$(DISTRIBUTION): $(shell find . -path ./node_modules -prune -o -path '*/src/main/*' -type f -print 2>/dev/null) $(wildcard pom.xml */pom.xml)
-	@$(MAKE) --no-print-directory build
-
 .PHONY: demo
 demo: jdk $(DISTRIBUTION) ## start three nodes on localhost:3001-3003 and print examples (DATA=folder keeps their data)
 	@JAVA_HOME="$(JDK)" exec bin/dotkv demo $(if $(DATA),--data "$(DATA)")
@@ -116,23 +130,23 @@ sim: jdk $(DISTRIBUTION) ## simulate whole clusters with faults: fresh seeds for
 
 .PHONY: model
 model: jdk ## run the random model of the replica: RUNS=100000 runs of 200 steps with fresh seeds, or from FROM=… on
-	$(MVN) $(QUIET) verify -pl storage-service -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='ReplicaModelTest#goesOn*' \
-	  -Dspotless.check.skip -Ddotkv.model.runs=$(or $(RUNS),100000) $(if $(FROM),-Ddotkv.model.from=$(FROM))
+	$(MVN) $(QUIET) test -pl storage-service -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='ReplicaModelTest#goesOn*' \
+	  -Ddotkv.model.runs=$(or $(RUNS),100000) $(if $(FROM),-Ddotkv.model.from=$(FROM))
 
 .PHONY: fuzz
 fuzz: jdk ## fuzz each decoder for SECONDS=60 of CPU time (TARGETS=row,tokens selects some, SAVE=true updates their corpora)
 	$(MVN) $(QUIET) test -pl node-launcher -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='FuzzTest#aLongRun*' \
-	  -Dspotless.check.skip -Ddotkv.fuzz.seconds=$(or $(SECONDS),60) -Ddotkv.fuzz.save=$(or $(SAVE),false) \
+	  -Ddotkv.fuzz.seconds=$(or $(SECONDS),60) -Ddotkv.fuzz.save=$(or $(SAVE),false) \
 	  $(if $(TARGETS),-Ddotkv.fuzz.targets=$(TARGETS))
 
 .PHONY: checksums
 checksums: jdk ## pin the checksums of new libraries in .mvn/dependencies.sha256, and drop those of unused ones
 	@rm -f .mvn/dependencies.new
-	$(MVN) $(QUIET) test-compile -Dchecksums.action=collect -Dmaven.main.skip -Dmaven.test.skip -Dprotobuf.skip -Dspotless.check.skip
+	$(MVN) $(QUIET) test-compile -Dchecksums.action=collect -Dmaven.main.skip -Dmaven.test.skip -Dprotobuf.skip
 	@LC_ALL=C sort -u -k2 -o .mvn/dependencies.sha256 .mvn/dependencies.new && rm .mvn/dependencies.new
 
 .PHONY: image
-image: jdk $(DISTRIBUTION) ## build the container image dotkv:latest
+image: jdk $(SBOM) ## build the container image dotkv:latest
 	docker build -t dotkv:latest .
 
 .PHONY: clean

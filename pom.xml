@@ -27,6 +27,7 @@
     <module>replication-service</module>
     <module>simulation</module>
     <module>node-launcher</module>
+    <module>system-tests</module>
   </modules>
 
   <properties>
@@ -35,11 +36,15 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
     <checksums.action>verify</checksums.action>
     <test.heap>1g</test.heap>
+    <!-- The inlining of the start script. -->
+    <test.compiler>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</test.compiler>
     <!-- Most tests use one thread. -->
     <forkCount>2</forkCount>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
-    <grpc.version>1.83.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
+    <!-- The newest generator of stubs that is published for Linux too. Its code runs on later versions. -->
+    <grpc-generator.version>1.83.0</grpc-generator.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -295,6 +300,21 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir-java-format.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports />
+              <trimTrailingWhitespace />
+              <endWithNewline />
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
 
@@ -345,42 +365,7 @@
         <configuration>
           <release>${maven.compiler.release}</release>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <failOnWarning>true</failOnWarning>
-          <fork>true</fork>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            <!-- The compiler ends before optimized code would pay off. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
+          <proc>none</proc>
         </configuration>
       </plugin>
       <!-- Every library has its pinned checksum before a test runs it or the distribution gets it. -->
@@ -411,8 +396,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- The collector and the inlining of the start script. -->
-          <argLine>${jvm.flags} -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -ea -Xmx${test.heap}</argLine>
+          <argLine>${jvm.flags} -XX:+UseSerialGC ${test.compiler} -ea -Xmx${test.heap}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
         </configuration>
@@ -437,28 +421,43 @@
       </properties>
     </profile>
 
-    <!-- The formatter parses with the compiler of the JDK that runs Maven, so it needs 25 there; make sees to that. -->
+    <!-- make lint: compiles all sources with every check, into a folder of its own. Maven must run on a JDK 25. -->
     <profile>
-      <id>format</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
+      <id>lint</id>
       <build>
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>full</proc>
+              <showWarnings>true</showWarnings>
+              <failOnWarning>true</failOnWarning>
+              <compilerArgs>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringConcatToTextBlock:OFF</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                </palantirJavaFormat>
-                <removeUnusedImports />
-                <trimTrailingWhitespace />
-                <endWithNewline />
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <phase>process-sources</phase>

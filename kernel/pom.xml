@@ -20,6 +20,10 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <!-- A build without tests makes it empty: Maven resolves it for the other modules all the same. -->
+              <skip>false</skip>
+            </configuration>
           </execution>
         </executions>
       </plugin>

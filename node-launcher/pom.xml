@@ -10,8 +10,8 @@
   <description>The dotkv program: server, CLI, wiring</description>
 
   <properties>
-    <!-- A cluster of real processes needs all cores. -->
-    <forkCount>1</forkCount>
+    <!-- Its tests end before optimized code would pay off. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
 
   <dependencies>
@@ -173,17 +173,29 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/dotkv/lib</outputDirectory>
-          <finalName>dotkv</finalName>
-          <archive>
-            <manifest>
-              <mainClass>io.dotkv.launcher.Dotkv</mainClass>
-              <addClasspath>true</addClasspath>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-          </archive>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/dotkv/lib</outputDirectory>
+              <finalName>dotkv</finalName>
+              <archive>
+                <manifest>
+                  <mainClass>io.dotkv.launcher.Dotkv</mainClass>
+                  <addClasspath>true</addClasspath>
+                  <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+                </manifest>
+              </archive>
+            </configuration>
+          </execution>
+          <!-- What runs commands in the process of a test, for system-tests. -->
+          <execution>
+            <id>test-jar</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -223,27 +235,38 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>distribution-sbom</id>
-            <phase>package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <projectType>application</projectType>
-              <includeProvidedScope>false</includeProvidedScope>
-              <outputFormat>json</outputFormat>
-              <outputName>sbom.cdx</outputName>
-              <outputDirectory>${project.build.directory}/dotkv</outputDirectory>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- make sbom -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>distribution-sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sbom.cdx</outputName>
+                  <outputDirectory>${project.build.directory}/dotkv</outputDirectory>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
