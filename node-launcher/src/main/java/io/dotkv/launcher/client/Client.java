@@ -52,30 +52,35 @@ public final class Client implements AutoCloseable {
 
     /** Makes a call that changes nothing. */
     public <Q, R> R read(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return round(Kind.READ, method, request, deadline());
+        return round(Kind.READ, method, request, deadline(), 0);
     }
 
     /** Makes a call that changes something: at most once. */
     public <Q, R> R write(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return round(Kind.WRITE, method, request, deadline());
+        return round(Kind.WRITE, method, request, deadline(), 0);
     }
 
     /** Makes a call that changes something, again and again until it succeeds, is refused or the time is over. */
     public <Q, R> R writeUntilKnown(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return untilKnown(Kind.WRITE, method, request);
+        return untilKnown(Kind.WRITE, method, request, 0);
     }
 
     /** The same for a call that does no harm when it is done twice, so that a silent node can be passed over. */
     public <Q, R> R repeat(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return untilKnown(Kind.READ, method, request);
+        return untilKnown(Kind.READ, method, request, 0);
     }
 
-    private <Q, R> R untilKnown(Kind kind, MethodDescriptor<Q, R> method, Q request) throws CallFailed {
+    /** The same for a call that a node may hold for so long before it answers, which is added to the timeout. */
+    public <Q, R> R await(MethodDescriptor<Q, R> method, Q request, Duration held) throws CallFailed {
+        return untilKnown(Kind.READ, method, request, held.toNanos());
+    }
+
+    private <Q, R> R untilKnown(Kind kind, MethodDescriptor<Q, R> method, Q request, long heldNanos) throws CallFailed {
         long deadline = deadline();
         boolean everUnknown = false;
         for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
             try {
-                return round(kind, method, request, deadline);
+                return round(kind, method, request, deadline, heldNanos);
             } catch (CallFailed failure) {
                 everUnknown |= failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
                 boolean again = failure.verdict() == RetryDecision.NOT_APPLIED
@@ -137,13 +142,14 @@ public final class Client implements AutoCloseable {
         return attempt(Kind.READ, endpoint, method, request, System.nanoTime() + nanos, nanos);
     }
 
-    private <Q, R> R round(Kind kind, MethodDescriptor<Q, R> method, Q request, long deadline) throws CallFailed {
+    private <Q, R> R round(Kind kind, MethodDescriptor<Q, R> method, Q request, long deadline, long heldNanos)
+            throws CallFailed {
         CallFailed told = null;
         for (int index = 0; ; index++) {
             int remaining = endpoints.size() - index;
-            long patience = Math.max(1, deadline - System.nanoTime()) / remaining;
+            long patience = heldNanos + Math.max(1, deadline - System.nanoTime()) / remaining;
             try {
-                return attempt(kind, endpoints.get(index), method, request, deadline, patience);
+                return attempt(kind, endpoints.get(index), method, request, deadline + heldNanos, patience);
             } catch (CallFailed failure) {
                 told = whatSaysMore(told, failure);
                 boolean next = failure.verdict() == RetryDecision.NOT_APPLIED

@@ -45,6 +45,12 @@ public final class ExitCode {
     /** The lease of a lock ended while its command ran. */
     public static final int LOCK_LOST = 13;
 
+    /** A command that was to be run exists, but could not be run. */
+    public static final int COMMAND_NOT_RUN = 126;
+
+    /** A command that was to be run does not exist. */
+    public static final int COMMAND_NOT_FOUND = 127;
+
     /** Stopped by SIGINT, as the shell tells it. */
     public static final int INTERRUPTED = 130;
 

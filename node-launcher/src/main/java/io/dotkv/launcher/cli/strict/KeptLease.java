@@ -13,20 +13,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/** A lease that a thread keeps alive until it is closed. Any thread. */
-final class KeptLease implements AutoCloseable {
+/** A lease that a thread keeps alive until it is revoked. Any thread. */
+final class KeptLease {
     private final Client client;
     private final String id;
     private final Duration ttl;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile long untilNanos;
+    private volatile boolean hasEnded;
 
-    /** @param client with a timeout well below the time of the lease */
-    KeptLease(Client client, String id, Duration ttl) throws CallFailed {
-        this.client = client;
-        this.id = id;
+    /**
+     * Gets a new lease.
+     *
+     * @param brief for all later calls, with a timeout well below the time of the lease
+     */
+    KeptLease(Client granting, Client brief, Duration ttl) throws CallFailed {
+        this.client = brief;
         this.ttl = ttl;
-        renew();
+        this.untilNanos = System.nanoTime() + ttl.toNanos();
+        this.id = grant(granting, ttl);
         Thread.ofPlatform().daemon().name("keep-alive").start(this::keep);
     }
 
@@ -43,12 +48,26 @@ final class KeptLease implements AutoCloseable {
         return id;
     }
 
-    /** For how long it certainly lasts; negative if it may have ended. */
+    /** For how long it certainly lasts; not positive if it may have ended. */
     Duration left() {
-        return Duration.ofNanos(untilNanos - System.nanoTime());
+        return hasEnded ? Duration.ZERO : Duration.ofNanos(untilNanos - System.nanoTime());
     }
 
-    private void renew() throws CallFailed {
+    /** Whether a node has said that it has ended. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Takes note of a failed call that named this lease; whether the failure says that it has ended. */
+    boolean endedBy(CallFailed failure) {
+        boolean isGone = failure.reason().equals("LEASE_NOT_FOUND");
+        if (isGone) {
+            hasEnded = true;
+        }
+        return isGone;
+    }
+
+    void renew() throws CallFailed {
         long startNanos = System.nanoTime();
         client.repeat(
                 LockServiceGrpc.getKeepAliveMethod(),
@@ -64,8 +83,7 @@ final class KeptLease implements AutoCloseable {
                     renew();
                 }
             } catch (CallFailed failure) {
-                if (failure.reason().equals("LEASE_NOT_FOUND")) {
-                    untilNanos = System.nanoTime();
+                if (endedBy(failure)) {
                     return;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
@@ -82,11 +100,6 @@ final class KeptLease implements AutoCloseable {
         } catch (CallFailed e) {
             // The end of the lease frees it too.
         }
-    }
-
-    @Override
-    public void close() {
-        revoke();
     }
 
     synchronized void revoke() {

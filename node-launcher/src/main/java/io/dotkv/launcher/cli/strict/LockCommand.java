@@ -1,7 +1,6 @@
 package io.dotkv.launcher.cli.strict;
 
 import com.google.common.collect.Comparators;
-import com.google.protobuf.util.Durations;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
@@ -20,15 +19,13 @@ import io.dotkv.proto.strict.v1.GetHoldersResponse;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockResponse;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,8 +37,10 @@ import picocli.CommandLine.Parameters;
         name = "lock",
         description = {
             "Runs a command while it holds a lock, or shows the holders of a lock.",
-            "The command gets the fencing token in DOTKV_LOCK_TOKEN. It is stopped if the lease cannot be kept alive. "
-                    + "Otherwise its exit code is the exit code. With --value and --holders this is an election."
+            "The command gets the fencing token in DOTKV_LOCK_TOKEN. It runs in a process group of its own, which is "
+                    + "stopped if the lease cannot be kept alive. Otherwise its exit code is the exit code. Signals are "
+                    + "passed on, and the lock is held until the command has ended.",
+            "With --value and --holders this is an election."
         },
         footer = "%nFor example:  dotkv lock nightly-report -- ./report.sh",
         exitCodeList = {
@@ -52,10 +51,12 @@ import picocli.CommandLine.Parameters;
             ExitCode.LINE_REFUSED,
             ExitCode.LINE_INTERNAL,
             "12:held: others held the lock for all of --wait",
-            "13:lock lost: the command was stopped"
+            "13:lock lost: the command was stopped",
+            "126:the command cannot be run",
+            "127:the command was not found"
         })
 public final class LockCommand extends ConsoleCommand {
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration FOR_EVER = Duration.ofNanos(Long.MAX_VALUE);
     private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
@@ -78,8 +79,20 @@ public final class LockCommand extends ConsoleCommand {
             names = "--wait",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Give up after this time. Default: never.")
+            description = "Give up after this time. Default: never, also not while the cluster is down.")
     private @Nullable Duration wait;
+
+    @Option(names = "--no-wait", description = "Give up at once if others hold the lock.")
+    private boolean noWait;
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Time that the command has to end after SIGTERM or SIGINT, before it is killed. If the lease "
+                            + "is lost, it has a third of --ttl at most. Default: 30s, and a tenth of --ttl if the lease is lost.")
+    private @Nullable Duration grace;
 
     @Option(
             names = "--holders",
@@ -99,9 +112,6 @@ public final class LockCommand extends ConsoleCommand {
     @Mixin
     private ClientOptions options = new ClientOptions();
 
-    private @Nullable Process process;
-    private boolean isEnding;
-
     public LockCommand(Console console) {
         super(console);
     }
@@ -110,6 +120,7 @@ public final class LockCommand extends ConsoleCommand {
     public Integer call() throws CallFailed, InterruptedException {
         UsageException.refuse(
                 ttl.compareTo(SHORTEST_TTL) < 0 || holders < 1, "--ttl is at least 2s, and --holders at least 1");
+        UsageException.refuse(noWait && wait != null, "give either --wait or --no-wait");
         try (Client client = options.open()) {
             if (command.isEmpty()) {
                 return show(client.read(
@@ -120,40 +131,32 @@ public final class LockCommand extends ConsoleCommand {
                             client.endpoints(),
                             Comparators.min(ttl.dividedBy(2), options.timeout()),
                             options.credentials().read());
-                    KeptLease lease = new KeptLease(brief, KeptLease.grant(client, ttl), ttl);
-                    Interruption _ = Interruption.showing(() -> {
-                        stop();
-                        lease.revoke();
-                    })) {
-                OptionalLong token = acquire(client, lease);
-                int exitCode = token.isPresent() ? run(lease, token.getAsLong()) : ExitCode.CONDITION_FAILED;
-                lease.unlock(name);
-                return exitCode;
+                    LockWaiter waiter = new LockWaiter(console, client, brief, ttl);
+                    Interruption interruption = Interruption.showing(waiter::close)) {
+                return runLocked(waiter, interruption);
             }
         }
     }
 
-    private OptionalLong acquire(Client client, KeptLease lease) throws CallFailed {
-        long startNanos = System.nanoTime();
-        LockRequest.Builder request = LockRequest.newBuilder()
+    private int runLocked(LockWaiter waiter, Interruption interruption) throws CallFailed, InterruptedException {
+        JobSupervision.Periods periods = JobSupervision.Periods.of(ttl, Optional.ofNullable(grace));
+        LockRequest claim = LockRequest.newBuilder()
                 .setName(name)
-                .setLease(lease.id())
                 .setHolders(holders)
-                .setValue(value);
-        while (true) {
-            LockResponse response = client.repeat(LockServiceGrpc.getLockMethod(), request.build());
-            if (response.getAcquired()) {
-                return OptionalLong.of(response.getToken());
-            } else if (wait != null && System.nanoTime() - startNanos >= wait.toNanos()) {
-                console.say(heldBy(response) + "; the command was not run.");
-                return OptionalLong.empty();
-            } else if (!request.hasWait()) {
-                console.say(heldBy(response) + "; waiting.");
-                request.setWait(Durations.fromMillis(POLL.toMillis()));
-            } else {
-                LockSupport.parkNanos(POLL.toNanos() / 10);
+                .setValue(value)
+                .build();
+        Duration patience = noWait ? Duration.ZERO : Objects.requireNonNullElse(wait, FOR_EVER);
+        OptionalLong token = waiter.acquire(claim, patience, periods::suffices);
+        int exitCode = ExitCode.CONDITION_FAILED;
+        if (token.isPresent()) {
+            try (LockedJob job = new LockedJob(console, periods)) {
+                exitCode = interruption.begun()
+                        ? ExitCode.INTERRUPTED
+                        : job.run(command, token.getAsLong(), waiter.lease()::left);
             }
         }
+        waiter.lease().unlock(name);
+        return exitCode;
     }
 
     static String heldBy(LockResponse response) {
@@ -162,53 +165,6 @@ public final class LockCommand extends ConsoleCommand {
                         ? "lease " + holder.getLease()
                         : DisplayText.line(holder.getValue()))
                 .collect(Collectors.joining(" and ", "the lock is held by ", ""));
-    }
-
-    private int run(KeptLease lease, long token) throws InterruptedException {
-        while (lease.left().compareTo(grace().multipliedBy(2)) > 0) {
-            Process running = started(token);
-            if (running.waitFor(grace().toMillis() / 10, TimeUnit.MILLISECONDS)) {
-                return running.exitValue();
-            }
-        }
-        stop();
-        console.say("the lease could not be kept alive, so the command was stopped.");
-        return ExitCode.LOCK_LOST;
-    }
-
-    private synchronized Process started(long token) throws InterruptedException {
-        if (process == null && isEnding) {
-            throw new InterruptedException();
-        } else if (process == null) {
-            ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-            builder.environment().put("DOTKV_LOCK_TOKEN", Long.toString(token));
-            try {
-                process = builder.start();
-            } catch (IOException e) {
-                throw new UsageException(String.valueOf(e.getMessage()));
-            }
-        }
-        return process;
-    }
-
-    /** The time between SIGTERM and SIGKILL. */
-    private Duration grace() {
-        return Comparators.min(ttl.dividedBy(10), Duration.ofSeconds(5));
-    }
-
-    private synchronized void stop() {
-        isEnding = true;
-        if (process != null) {
-            List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                    .toList();
-            all.forEach(ProcessHandle::destroy);
-            process.onExit()
-                    .completeOnTimeout(process, grace().toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-            Stream.concat(all.stream(), all.stream().flatMap(ProcessHandle::descendants))
-                    .toList()
-                    .forEach(ProcessHandle::destroyForcibly);
-        }
     }
 
     private int show(GetHoldersResponse response) {
