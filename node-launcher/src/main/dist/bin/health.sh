@@ -3,7 +3,8 @@
 
 # health_without_java OPTION...: 0 the node serves, 4 it does not, 10 when this is a case for Java.
 health_without_java() {
-  local endpoint=localhost:3001 timeout=3s host port seconds
+  local endpoint=${DOTKV_ENDPOINT:-localhost:3001} timeout=3s host port seconds
+  endpoint=${endpoint%%,*}
   while [ $# -gt 0 ]; do
     case $1 in
       -e | --endpoint) endpoint=${2-} && shift ;;

@@ -54,6 +54,7 @@ import io.dotkv.launcher.node.ClusterRecoverCommand;
 import io.dotkv.launcher.node.EnvironmentDefaults;
 import io.dotkv.launcher.node.HealthCommand;
 import io.dotkv.launcher.node.NodeCommand;
+import io.dotkv.launcher.node.OptionsFile;
 import io.dotkv.launcher.output.OutputLost;
 import io.dotkv.launcher.simulate.SimulateCommand;
 import java.io.PrintWriter;
@@ -96,9 +97,10 @@ public final class Dotkv implements Runnable {
         try {
             List<String> typed = Arguments.asTyped(arguments);
             // Keys and values may begin with @; a node has options only, and takes them from files.
-            dotkv.setExpandAtFiles(!typed.isEmpty() && typed.getFirst().equals("node"));
-            return dotkv.execute(typed.toArray(String[]::new));
-        } catch (Arguments.NotText refused) {
+            boolean isNode = !typed.isEmpty() && typed.getFirst().equals("node");
+            dotkv.setExpandAtFiles(isNode);
+            return dotkv.execute((isNode ? OptionsFile.expand(typed) : typed).toArray(String[]::new));
+        } catch (Arguments.NotText | UsageException refused) {
             return Failures.OfUsage.refuse(console, String.valueOf(refused.getMessage()), arguments);
         }
     }

@@ -35,8 +35,8 @@ public final class HealthCommand extends ConsoleCommand {
     @Option(
             names = {"-e", "--endpoint"},
             paramLabel = "HOST:PORT",
-            description = "The node. Default: ${DEFAULT-VALUE}.")
-    private String endpoint = "localhost:3001";
+            description = "The node. Default: the first of DOTKV_ENDPOINT, or localhost:3001.")
+    private @Nullable String endpoint;
 
     @Option(
             names = "--service",
@@ -83,10 +83,14 @@ public final class HealthCommand extends ConsoleCommand {
     }
 
     private Endpoint node() {
+        String listed = System.getenv().getOrDefault("DOTKV_ENDPOINT", "");
         try {
-            return Endpoint.parse(endpoint);
+            return endpoint != null
+                    ? Endpoint.parse(endpoint)
+                    : Endpoint.parseAll(listed.isEmpty() ? "localhost:3001" : listed)
+                            .getFirst();
         } catch (IllegalArgumentException malformed) {
-            throw new UsageException("--endpoint: " + malformed.getMessage());
+            throw new UsageException((endpoint == null ? "DOTKV_ENDPOINT: " : "--endpoint: ") + malformed.getMessage());
         }
     }
 

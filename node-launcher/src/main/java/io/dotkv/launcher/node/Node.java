@@ -6,6 +6,8 @@ import io.dotkv.launcher.connection.FileLimits;
 import io.dotkv.launcher.live.LogQueue;
 import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.node.limits.OwnMemory;
+import io.dotkv.launcher.posix.Signal;
+import io.dotkv.launcher.posix.Signals;
 import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.ReplicationStatus;
@@ -81,7 +83,9 @@ final class Node {
     static int run(NodeSettings settings) throws InterruptedException {
         settings.live().logs().format().install(settings.name().name());
         LogQueue log = LogQueue.install();
-        try {
+        try (Signals signals = new Signals()) {
+            // Tools send it to have files read again, and a service manager would not restart a node that it stopped.
+            signals.on(Signal.HUP, () -> LOG.info("node {} ignores SIGHUP; SIGTERM stops it", settings.name()));
             return run(settings, log);
         } finally {
             log.stop();

@@ -69,6 +69,14 @@ class HealthScriptTest {
     }
 
     @Test
+    void theFirstEndpointOfTheEnvironmentIsTheDefault() throws Exception {
+        answer(200, "SERVING\n");
+        ProcessBuilder health = new ProcessBuilder("bash", SCRIPT.getPath(), "health");
+        health.environment().put("DOTKV_ENDPOINT", endpoint() + ",other.invalid:1");
+        assertThat(health.start().getInputStream()).hasContent(endpoint() + ": SERVING");
+    }
+
+    @Test
     void aNodeThatDoesNotServeIsToldToo() throws Exception {
         answer(503, "NOT_SERVING\n");
         assertThat(run(endpoint(), "-t", "5s")).isEqualTo(new Ended(4, endpoint() + ": NOT_SERVING\n"));

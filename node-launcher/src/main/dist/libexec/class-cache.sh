@@ -1,0 +1,62 @@
+# The class cache lib/dotkv.aot holds the classes as they stand after a start. Java passes over it without a word unless
+# it is the Java that made the cache and the jars still have their modification times, which a copy does not keep. So
+# lib/dotkv.aot.txt records the Java, the one time of all jars, and their checksum. Read by bin/dotkv.
+
+time_of_jars() {
+  date -u -r "$home/lib/dotkv.jar" +%Y%m%d%H%M.%S 2>/dev/null
+}
+
+checksum_of_jars() {
+  (LC_ALL=C && cat "$home"/lib/*.jar) | cksum
+}
+
+# set_time_of_jars TIME. dotkv.jar comes last, since its time stands for all.
+set_time_of_jars() {
+  local jar others=()
+  for jar in "$home"/lib/*.jar; do
+    [ "$jar" = "$home/lib/dotkv.jar" ] || others+=("$jar")
+  done
+  TZ=UTC0 touch -c -t "$1" "${others[@]}" "$home/lib/dotkv.jar" 2>/dev/null
+}
+
+# Sets "trouble" if the cache does not fit, and cannot be made to fit.
+check_class_cache() {
+  local made_by made_at checksum now
+  [ -r "$home/lib/dotkv.aot.txt" ] || return 0
+  { IFS= read -r made_by && read -r made_at && IFS= read -r checksum; } <"$home/lib/dotkv.aot.txt"
+  if [ "$made_by" != "$java_version" ]; then
+    trouble="another Java made it"
+  elif now=$(time_of_jars) && [ "$now" != "$made_at" ]; then
+    if ! [ -O "$home/lib/dotkv.jar" ] && [ "$EUID" != 0 ] || ! [ -w "$home/lib/dotkv.jar" ]; then
+      trouble="the jars were copied without their times"
+    elif [ "$(checksum_of_jars)" != "$checksum" ]; then
+      trouble="the jars have changed"
+    elif ! set_time_of_jars "$made_at"; then
+      trouble="the jars were copied without their times"
+    fi
+  fi
+}
+
+use_class_cache() {
+  local trouble=
+  [ -r "$home/lib/dotkv.aot" ] || return 0
+  check_class_cache
+  if [ -z "$trouble" ]; then
+    dotkv_java=("$java" "-XX:AOTCache=$home/lib/dotkv.aot" "${dotkv_java[@]:1}")
+  elif [ -t 2 ] || [ "$command" = version ]; then
+    echo "dotkv: commands start slowly, because the class cache does not fit: $trouble. Run: $home/bin/dotkv --make-class-cache" >&2
+  fi
+}
+
+# The cache gets no machine code, which would be for this processor only.
+make_class_cache() {
+  local cache=$home/lib/dotkv.aot now said
+  rm -f "$cache" "$cache.txt" && now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" &&
+    said=$("${dotkv_java[@]}" "-XX:AOTCacheOutput=$cache" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
+      -XX:-AOTAdapterCaching -XX:-AOTStubCaching -cp "$home/lib/dotkv.jar" io.dotkv.launcher.ClassCacheTraining 2>&1)
+  if ! [ -s "$cache" ] || [ -e "$cache.txt" ]; then
+    echo "dotkv: $cache could not be made. May this user write there? ${said:-}" >&2
+    return 7
+  fi
+  printf '%s\n' "$java_version" "$now" "$(checksum_of_jars)" >"$cache.txt"
+}
