@@ -13,8 +13,9 @@ public final class MemoryOptions {
     @Option(
             names = "--memory-mib",
             paramLabel = "MIB",
-            description = "Memory limit of the process in MiB, heap included; at least 512, more with larger "
-                    + "values. Default: the container's limit or a quarter of the machine, at most 1024.")
+            description =
+                    "Memory limit of the process in MiB, heap included; at least 512, more with larger "
+                            + "values. Default: the container's limit or a quarter of the machine, at most 1024, or what the other options need.")
     private @Nullable Integer memoryMib;
 
     @Option(

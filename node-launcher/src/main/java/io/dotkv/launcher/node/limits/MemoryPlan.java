@@ -52,7 +52,12 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         long network = Math.min(limit / 8, MAX_NETWORK);
         long left = limit - limit / 8 - heap - MACHINE - memtables - network;
         long blockCache = wishes.blockCache.orElse(Math.max(left, MIN_BLOCK_CACHE));
-        if (heap + MACHINE + memtables + network + blockCache > limit) {
+        long parts = heap + MACHINE + memtables + network + blockCache;
+        if (parts > limit && wishes.limit.isEmpty()) {
+            // The same holds for larger parts. An eighth is the reserve.
+            limit = Math.min(available, parts + parts / 7);
+        }
+        if (parts > limit) {
             throw new UsageException(String.format(
                     Locale.ROOT,
                     "the parts do not fit into %d MiB: heap %d, block cache %d, memtables %d, network %d and the Java machine %d"

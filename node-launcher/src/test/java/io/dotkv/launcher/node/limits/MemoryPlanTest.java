@@ -58,9 +58,19 @@ final class MemoryPlanTest {
         MemoryPlan plan = MemoryPlan.of(small, 768 * MIB, 2000 * MIB, 288 * MIB, VALUE);
         assertThat(plan.blockCache()).isEqualTo(16 * MIB);
         assertThat(plan.memtables()).isEqualTo(32 * MIB);
-        Wishes large = new Wishes(Optional.empty(), Optional.of(600 * MIB), Optional.empty());
+        Wishes large = new Wishes(Optional.of(768 * MIB), Optional.of(600 * MIB), Optional.empty());
         assertThatThrownBy(() -> MemoryPlan.of(large, 768 * MIB, 2000 * MIB, 288 * MIB, VALUE))
                 .hasMessageContaining("do not fit into 768 MiB");
+    }
+
+    @Test
+    void withoutALimitLargePartsGetTheMemoryThatTheyNeedIfTheMachineHasIt() {
+        Wishes large = new Wishes(Optional.empty(), Optional.of(2048 * MIB), Optional.of(512 * MIB));
+        MemoryPlan plan = MemoryPlan.of(large, 1024 * MIB, 16_000 * MIB, 384 * MIB, VALUE);
+        assertThat(plan.blockCache()).isEqualTo(2048 * MIB);
+        assertThat(plan.limit()).isBetween(3500 * MIB, 3700 * MIB);
+        assertThatThrownBy(() -> MemoryPlan.of(large, 1024 * MIB, 3000 * MIB, 384 * MIB, VALUE))
+                .hasMessageContaining("do not fit into 3000 MiB");
     }
 
     private static MemoryPlan of(long limitMib, long heapMib, int maxValueBytes) {
