@@ -50,7 +50,7 @@ public final class PrivateFiles {
 
     /**
      * Takes the permissions of everybody else away from a folder and all that is in it. What vanishes meanwhile is
-     * passed over.
+     * passed over. The folder may be a symbolic link; links in it are not followed.
      *
      * @return from how many files and folders others lost permissions
      * @throws IOException when one belongs to another user, for instance
@@ -60,7 +60,7 @@ public final class PrivateFiles {
             return 0;
         }
         Tightening tightening = new Tightening();
-        Files.walkFileTree(folder, tightening);
+        Files.walkFileTree(folder.toRealPath(), tightening);
         return tightening.changed;
     }
 

@@ -50,6 +50,19 @@ class PrivateFilesTest {
         assertThat(PrivateFiles.tighten(folder.resolve("nothing"))).isZero();
     }
 
+    @Test
+    void aFolderBehindALinkIsTightenedButNotWhatLinksInItPointTo() throws IOException {
+        Path disk = Files.createDirectory(folder.resolve("disk"));
+        Path shared = Files.createDirectory(folder.resolve("shared"));
+        Files.createSymbolicLink(disk.resolve("link"), shared);
+        set(disk, "rwxr-xr-x");
+        set(shared, "rwxr-xr-x");
+        assertThat(PrivateFiles.tighten(Files.createSymbolicLink(folder.resolve("data"), disk)))
+                .isEqualTo(1);
+        assertThat(permissions("disk")).isEqualTo("rwx------");
+        assertThat(permissions("shared")).isEqualTo("rwxr-xr-x");
+    }
+
     private static void set(Path path, String permissions) throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
     }
