@@ -2,10 +2,13 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.cluster.v1.AwaitedMember;
 import io.dotkv.proto.cluster.v1.AwaitedReason;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
+import io.dotkv.proto.cluster.v1.Departure;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
+import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
 import io.dotkv.proto.cluster.v1.MovePhase;
 import io.dotkv.proto.cluster.v1.MoveSettings;
@@ -16,6 +19,7 @@ import io.dotkv.proto.cluster.v1.RebalanceRequest;
 import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
 import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class MoveCommandsTest extends CommandTest {
@@ -191,6 +195,31 @@ class MoveCommandsTest extends CommandTest {
                         LeaveForGoodRequest.newBuilder().setForce(true).build());
         expect(2, "cluster leave --force --cancel", n1);
         expect(2, "cluster leave");
+    }
+
+    @Test
+    void aLeaveThatCostsAReplicaIsWarnedOf() {
+        try (FakeCluster three = new FakeCluster(3)) {
+            String n1 = "--endpoint=" + three.node(1).endpoint();
+            assertThat(expect(0, "cluster leave", n1).err())
+                    .contains("each partition will have 2 replicas instead of 3", "--cancel");
+            var _ = three.join("n4");
+            assertThat(expect(0, "cluster leave", n1).err()).doesNotContain("warning");
+        }
+    }
+
+    @Test
+    void aLeaveIsWaitedForAlsoWhenTheNodeStopsBeforeItTellsTheEnd() throws Exception {
+        CompletableFuture<Run> leave = CompletableFuture.supplyAsync(() ->
+                run("cluster leave --wait -t 1m --endpoint", cluster.node(1).endpoint()));
+        Until.isTrue("it watches", () -> cluster.membership.watchers() > 0);
+        cluster.kill(1);
+        Until.isTrue("it watches another node", () -> cluster.membership.watchers() > 1);
+        assertThat(leave).isNotDone();
+        cluster.membership.depart("n1", Departure.LEFT_FOR_GOOD);
+        cluster.membership.believe("n1", Health.LEFT);
+        assertThat(leave.get().exitCode()).isZero();
+        assertThat(leave.get().err()).endsWith("n1 has left the cluster.\n");
     }
 
     @Test

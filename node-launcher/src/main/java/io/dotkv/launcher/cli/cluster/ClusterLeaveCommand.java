@@ -10,6 +10,8 @@ import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.GetClusterRequest;
+import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
 import io.dotkv.proto.cluster.v1.LeaveForGoodResponse;
 import picocli.CommandLine.Command;
@@ -22,8 +24,8 @@ import picocli.CommandLine.Option;
         description = {
             "Makes the node at the endpoint leave the cluster permanently.",
             "It first hands over its partitions to other nodes, while requests continue. Then it leaves, and its "
-                    + "process stops. Its data folder can no longer rejoin. The command returns before that; "
-                    + "\"dotkv cluster status\" shows the progress.",
+                    + "process stops. Its data folder can no longer rejoin. Without --wait the command returns before "
+                    + "that; \"dotkv cluster status\" shows the progress.",
             "To stop a node temporarily, just stop its process."
         })
 public final class ClusterLeaveCommand extends WriteCommand {
@@ -38,6 +40,9 @@ public final class ClusterLeaveCommand extends WriteCommand {
     @Option(names = "--cancel", description = "Stay after all. Partitions that have moved come back.")
     private boolean cancel;
 
+    @Option(names = "--wait", description = "Wait until the node has left, and show how many partitions it holds.")
+    private boolean wait;
+
     @Mixin
     private ClientOptions options = new ClientOptions();
 
@@ -46,10 +51,13 @@ public final class ClusterLeaveCommand extends WriteCommand {
     }
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() throws CallFailed, InterruptedException {
         try (Client client = options.open()) {
             refuse(client.endpoints().size() != 1, "choose the node that leaves with one --endpoint, not several");
             refuse(force && cancel, "--cancel lets the node stay, and --force lets it leave at once");
+            refuse(wait && cancel, "--cancel lets the node stay, so there is nothing to --wait for");
+            GetClusterResponse before =
+                    client.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance());
             LeaveForGoodResponse leaving = client.write(
                     ClusterServiceGrpc.getLeaveForGoodMethod(),
                     LeaveForGoodRequest.newBuilder()
@@ -58,8 +66,27 @@ public final class ClusterLeaveCommand extends WriteCommand {
                             .build());
             console.say(leaving.getNode() + " (number " + leaving.getNumber() + ") "
                     + whatFollows(leaving.getPartitions()));
+            if (!cancel && leaving.getPartitions() > 0) {
+                warnOfFewerReplicas(before, leaving.getNumber());
+            }
+            return wait
+                    ? new DepartureWatch(console, leaving.getNumber())
+                            .await(options, client.endpoints().getFirst(), before)
+                    : ExitCode.OK;
         }
-        return ExitCode.OK;
+    }
+
+    private void warnOfFewerReplicas(GetClusterResponse cluster, int number) {
+        long holders = cluster.getMembersList().stream()
+                .filter(member -> member.hasNumber() && member.getNumber() != number && !member.getLeaving())
+                .filter(member -> !member.hasCapacity() || member.getCapacity() > 0)
+                .count();
+        if (holders < cluster.getWantedReplicas()) {
+            console.say("warning: each partition will have " + DisplayText.count(holders, "replica", "replicas")
+                    + " instead of " + cluster.getWantedReplicas() + "."
+                    + (holders <= 2 ? " Requests at quorum will fail while any one node is down." : "")
+                    + (force ? " Add a node." : " Add a node, or keep this one with --cancel."));
+        }
     }
 
     private String whatFollows(int partitions) {
