@@ -12,14 +12,26 @@ import java.util.List;
 
 /** Checks with the standard health service whether a node serves. */
 public final class Readiness {
-    private static final Duration ANSWER = Duration.ofSeconds(2);
+    /** A node that is down refuses at once. Only one that is short of processor time takes this long. */
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+
     private static final long LOOK_MILLIS = 100;
 
     private Readiness() {}
 
     /** Whether the node at the endpoint says that it serves, now. */
     public static boolean serves(Endpoint endpoint) {
-        try (Client client = new Client(List.of(endpoint), ANSWER, Credentials.NONE)) {
+        try (Client client = clientOf(endpoint)) {
+            return serves(client);
+        }
+    }
+
+    private static Client clientOf(Endpoint endpoint) {
+        return new Client(List.of(endpoint), ANSWER, Credentials.NONE);
+    }
+
+    private static boolean serves(Client client) {
+        try {
             return client.read(HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance())
                             .getStatus()
                     == ServingStatus.SERVING;
@@ -30,12 +42,14 @@ public final class Readiness {
 
     /** Waits until the child serves at the endpoint; false when it has died or the time is over. */
     public static boolean await(Child child, Endpoint endpoint, long deadlineNanos) throws InterruptedException {
-        while (!serves(endpoint)) {
-            if (!child.isAlive() || System.nanoTime() - deadlineNanos > 0) {
-                return false;
+        try (Client client = clientOf(endpoint)) {
+            while (!serves(client)) {
+                if (!child.isAlive() || System.nanoTime() - deadlineNanos > 0) {
+                    return false;
+                }
+                Thread.sleep(LOOK_MILLIS);
             }
-            Thread.sleep(LOOK_MILLIS);
+            return true;
         }
-        return true;
     }
 }

@@ -1,6 +1,12 @@
 package io.dotkv.launcher.client;
 
+import io.dotkv.wire.ConnectBackoff;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
@@ -15,8 +21,9 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -41,7 +48,7 @@ public final class Channels implements AutoCloseable {
     /** Held, because a logger that nobody holds forgets its level. */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
-    private final Map<Endpoint, ManagedChannel> open = new LinkedHashMap<>();
+    private final Map<Endpoint, ManagedChannel> open = new ConcurrentHashMap<>();
     private final EventLoopGroup loop;
     private final Credentials credentials;
 
@@ -54,6 +61,7 @@ public final class Channels implements AutoCloseable {
         quietLogs();
         loop = new MultiThreadIoEventLoopGroup(
                 1, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        TransportWarmUp.once(loop);
     }
 
     /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */
@@ -81,7 +89,20 @@ public final class Channels implements AutoCloseable {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .disableRetry()
+                .intercept(reconnecting(endpoint))
                 .build();
+    }
+
+    /** After failures gRPC pauses for up to two minutes. Callers have their own pauses, so each call ends this one. */
+    private ClientInterceptor reconnecting(Endpoint endpoint) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                ConnectBackoff.reset(Objects.requireNonNull(open.get(endpoint)));
+                return next.newCall(method, options);
+            }
+        };
     }
 
     /** Makes a server run on the same thread, too. */
