@@ -26,6 +26,9 @@ RUN echo 'dotkv:x:10001:10001::/var/lib/dotkv:/nonexistent' >/image/etc/passwd \
 COPY node-launcher/target/dotkv /opt/dotkv
 RUN sed -i '1c#!/bin/bash' /opt/dotkv/bin/dotkv
 
+# The class cache fits only the Java that made it. It is optional.
+RUN /opt/dotkv/bin/dotkv --make-class-cache || true
+
 FROM scratch
 COPY --from=base /image /
 COPY --from=base /opt/dotkv /opt/dotkv

@@ -29,8 +29,6 @@ BUF := npx --yes @bufbuild/buf@1.75.0
 HOME_OF_PROGRAM := node-launcher/target/dotkv
 DISTRIBUTION := $(HOME_OF_PROGRAM)/lib/dotkv.jar
 SBOM := $(HOME_OF_PROGRAM)/sbom.cdx.json
-# Class data cache from one start of the program. It halves the time of later starts, and is optional.
-CACHE := $(HOME_OF_PROGRAM)/lib/dotkv.aot
 SOURCES := $(shell find */src/main -type f) $(wildcard pom.xml */pom.xml)
 
 .PHONY: build
@@ -40,7 +38,7 @@ build: jdk ## build the distribution into node-launcher/target/dotkv, and nothin
 	@set -o pipefail; $(MVN) $(PARALLEL) package -pl node-launcher -am -Dmaven.test.skip $(PROFILE) \
 	  | { grep --line-buffered -E '^\[INFO\] Building .*\[[0-9]+/[0-9]+\]$$|^\[ERROR|^[[:alpha:]]' || true; } \
 	  || { rm -f $(DISTRIBUTION); exit 1; }
-	@JAVA_HOME="$(JDK)" DOTKV_JAVA_OPTS="-XX:AOTCacheOutput=$(CACHE)" bin/dotkv get nothing --endpoint localhost:1 >/dev/null 2>&1 || true
+	@JAVA_HOME="$(JDK)" bin/dotkv --make-class-cache || true
 	@echo "built: bin/dotkv"
 
 $(DISTRIBUTION): $(SOURCES)
