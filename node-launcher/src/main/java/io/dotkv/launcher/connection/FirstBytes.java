@@ -1,6 +1,7 @@
 package io.dotkv.launcher.connection;
 
 import io.dotkv.launcher.connection.TurnedAway.Reason;
+import io.dotkv.launcher.tls.TlsFiles;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -53,8 +54,10 @@ final class FirstBytes extends ChannelDuplexHandler {
     private final Queue<Object> held = new ArrayDeque<>();
     private ByteBuf seen = Unpooled.EMPTY_BUFFER;
     private boolean decided;
-    private @Nullable SslHandler encryption;
+    private @Nullable Encryption encryption;
     private @Nullable ScheduledFuture<?> patience;
+
+    private record Encryption(SslContext context, SslHandler handler) {}
 
     FirstBytes(
             OpenConnection connection, Optional<Supplier<SslContext>> tls, PlainHttp plainHttp, TurnedAway turnedAway) {
@@ -107,15 +110,16 @@ final class FirstBytes extends ChannelDuplexHandler {
                 || bytes.getByte(bytes.readerIndex()) != TLS_HANDSHAKE) {
             return false;
         }
-        encryption = tls.get().get().newHandler(context.alloc());
-        context.pipeline().addBefore(context.name(), null, encryption);
+        SslContext newest = tls.get().get();
+        encryption = new Encryption(newest, newest.newHandler(context.alloc()));
+        context.pipeline().addBefore(context.name(), null, encryption.handler);
         context.pipeline().context(AnonymousThrottle.class).fireChannelRead(bytes);
         return true;
     }
 
     private void handOver(ChannelHandlerContext context) {
         if (encryption != null) {
-            connection.encryptedBy(encryption.engine().getSession());
+            connection.encryptedFor(TlsFiles.peerOf(encryption.context, encryption.handler.engine().getSession()));
         }
         decided = true;
         stopWaiting();

@@ -1,6 +1,6 @@
 package io.dotkv.launcher.connection;
 
-import io.dotkv.launcher.tls.TlsFiles;
+import io.dotkv.launcher.tls.CertificateChain;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
@@ -11,13 +11,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.security.cert.X509Certificate;
-import java.util.List;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean trusted;
     private volatile boolean encrypted;
-    private volatile List<X509Certificate> chain = List.of();
+    private volatile CertificateChain chain = CertificateChain.NONE;
     private final AtomicBoolean leaving = new AtomicBoolean();
 
     OpenConnection(Channel channel, LongSupplier nanoTime) {
@@ -80,18 +80,23 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         return false;
     }
 
-    /** Notes the result of the TLS handshake. */
-    void encryptedBy(SSLSession session) {
+    /** Notes the result of the TLS handshake. The connection ends when the chain expires, so that a newer one comes. */
+    void encryptedFor(CertificateChain client) {
         encrypted = true;
-        chain = TlsFiles.chainOf(session);
+        chain = client;
+        if (client.expiresAt().isBefore(Instant.MAX)) {
+            long leftMillis = Instant.now().until(client.expiresAt(), ChronoUnit.MILLIS);
+            Future<?> expiry = channel.eventLoop().schedule(this::leaveSoon, leftMillis, TimeUnit.MILLISECONDS);
+            var _ = channel.closeFuture().addListener(_ -> expiry.cancel(false));
+        }
     }
 
     public boolean isEncrypted() {
         return encrypted;
     }
 
-    /** The certificate of the client, which a trusted authority has signed, and its issuers. Empty for none. */
-    public List<X509Certificate> chain() {
+    /** The certificate of the client, which a trusted authority has signed, and its issuers. */
+    public CertificateChain chain() {
         return chain;
     }
 

@@ -3,14 +3,11 @@ package io.dotkv.launcher.policy;
 import com.google.common.collect.Maps;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dotkv.cluster.register.state.AccessRecord;
-import io.dotkv.launcher.tls.CertificateName;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.Token;
 import io.dotkv.proto.security.v1.User;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** One revision of the policy, with indexes for the checks of a call. Immutable. */
 public final class AccessPolicy {
@@ -18,14 +15,14 @@ public final class AccessPolicy {
     private final Policy message;
     private final Map<String, User> users;
     private final Map<String, Token> tokens;
-    private final Set<String> revoked;
+    private final RevocationList revocations;
 
     AccessPolicy(AccessRecord agreed) throws InvalidProtocolBufferException {
         this.agreed = agreed;
         message = Policy.parseFrom(agreed.policy().array());
         users = Maps.uniqueIndex(message.getUsersList(), User::getName);
         tokens = Maps.uniqueIndex(message.getTokensList(), Token::getSha256);
-        revoked = Set.copyOf(message.getRevokedCertificatesList());
+        revocations = new RevocationList(message);
     }
 
     AccessRecord agreed() {
@@ -50,7 +47,7 @@ public final class AccessPolicy {
                 .filter(token -> !Secrets.isExpired(token, wallMillis));
     }
 
-    public boolean isRevoked(X509Certificate certificate) {
-        return !revoked.isEmpty() && revoked.contains(CertificateName.serialOf(certificate));
+    public RevocationList revocations() {
+        return revocations;
     }
 }

@@ -33,24 +33,34 @@ public final class DeniedException extends RuntimeException {
     /** Refuses a change of the policy unless a condition holds. */
     public static void require(boolean holds, String sentence) {
         if (!holds) {
-            throw new DeniedException(
-                    Code.FAILED_PRECONDITION, "INVALID_CHANGE", "Nothing was changed: " + sentence + ".");
+            throw invalidChange(sentence);
         }
+    }
+
+    static DeniedException invalidChange(String sentence) {
+        return new DeniedException(
+                Code.FAILED_PRECONDITION, "INVALID_CHANGE", "Nothing was changed: " + sentence + ".");
     }
 
     public String reason() {
         return reason;
     }
 
-    /** With its details. Only the code ABORTED leaves the outcome open. */
-    public Status status() {
-        Status.Builder status = Status.newBuilder()
+    /** For a call that has begun. It does not say what was done. */
+    public Status statusWithoutOutcome() {
+        return Status.newBuilder()
                 .setCode(code.getNumber())
                 .setMessage(String.valueOf(getMessage()))
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
                         .setReason(reason)
                         .setDomain("dotkv")
                         .build()))
+                .build();
+    }
+
+    /** With its details. Only the code ABORTED leaves the outcome open. */
+    public Status status() {
+        Status.Builder status = statusWithoutOutcome().toBuilder()
                 .addDetails(Any.pack(WriteOutcome.newBuilder()
                         .setOutcome(code == Code.ABORTED ? Outcome.UNKNOWN : Outcome.NOT_APPLIED)
                         .build()));

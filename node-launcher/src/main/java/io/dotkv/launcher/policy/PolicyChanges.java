@@ -5,6 +5,7 @@ import static io.dotkv.launcher.policy.DeniedException.require;
 import com.google.protobuf.util.Timestamps;
 import com.google.rpc.Code;
 import io.dotkv.kernel.Key;
+import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Limits;
@@ -12,7 +13,6 @@ import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.Token;
 import io.dotkv.proto.security.v1.User;
-import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +93,13 @@ public final class PolicyChanges {
             case CREATE_TOKEN -> create(change.getCreateToken());
             case REVOKE_TOKEN -> require(tokens.remove(change.getRevokeToken()) != null, "no token has that id");
             case REVOKE_CERTIFICATE ->
-                revokeCertificate(change.getRevokeCertificate().replace(":", ""));
+                RevocationList.revoke(
+                        policy, CertificateId.newBuilder().setSerial(change.getRevokeCertificate()).build());
+            case REVOKE_ISSUED_CERTIFICATE -> {
+                require(!change.getRevokeIssuedCertificate().getIssuer().isBlank(), "the issuer is missing");
+                RevocationList.revoke(policy, change.getRevokeIssuedCertificate());
+            }
+            case UNREVOKE_CERTIFICATE -> RevocationList.unrevoke(policy, change.getUnrevokeCertificate());
             case KIND_NOT_SET -> require(false, "a change is empty");
         }
     }
@@ -147,14 +153,6 @@ public final class PolicyChanges {
         require(
                 before == null || before.toBuilder().clearUsedBy().build().equals(token),
                 "another token has that hash");
-    }
-
-    private void revokeCertificate(String digits) {
-        require(digits.matches("\\p{XDigit}{1,42}"), "a serial number has 1 to 42 hexadecimal digits");
-        String serial = new BigInteger(digits, 16).toString(16);
-        if (!policy.getRevokedCertificatesList().contains(serial)) {
-            policy.addRevokedCertificates(serial);
-        }
     }
 
     /** The policy after a node has used a join token. The same certificate counts once. */

@@ -29,8 +29,14 @@ public final class PolicyRegister {
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private volatile @Nullable PolicyView newest;
+    private volatile Runnable onChange = () -> {};
 
     private record PolicyView(Cluster cluster, Agreement agreement, AccessPolicy policy) {}
+
+    /** Sets what runs after a new policy has come into effect. It must not block. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
 
     /** Begins to follow. */
     public void follow(Cluster cluster) {
@@ -40,15 +46,17 @@ public final class PolicyRegister {
     private void take(Cluster cluster, Agreement agreement) {
         AccessRecord agreed = agreement.state().access();
         PolicyView before = newest;
+        if (before != null && before.policy.agreed().equals(agreed)) {
+            newest = new PolicyView(cluster, agreement, before.policy);
+            return;
+        }
         try {
-            newest = new PolicyView(
-                    cluster,
-                    agreement,
-                    before != null && before.policy.agreed().equals(agreed) ? before.policy : new AccessPolicy(agreed));
+            newest = new PolicyView(cluster, agreement, new AccessPolicy(agreed));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             newest = null;
             LOG.error("The {} cannot be read, so all users are refused.", agreed);
         }
+        onChange.run();
     }
 
     /** The newest policy that this process has learned. */

@@ -87,6 +87,12 @@ final class AccessControl implements ServerInterceptor {
     /** Once a second. */
     void tick() {
         audit.tick();
+        calls.forEach(GuardedCall::abortIfStalled);
+        recheck();
+    }
+
+    /** Ends the open calls that have lost their role or their credentials. */
+    void recheck() {
         calls.forEach(GuardedCall::recheck);
     }
 }

@@ -9,6 +9,7 @@ import io.dotkv.cluster.register.state.AccessRecord;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.launcher.policy.Secrets;
 import io.dotkv.proto.security.v1.JoinRequest;
+import io.dotkv.proto.security.v1.UpdatePolicyRequest;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -31,8 +32,9 @@ final class AuditTrail implements AutoCloseable {
     /** The requests of these packages have no values of keys. */
     private static final Pattern WITHOUT_VALUES = Pattern.compile("dotkv\\.(cluster|security|node)\\..*");
 
-    /** Also in fields that are not meant for them: a secret may be pasted in place of an id. */
-    private static final Pattern SECRETS = Pattern.compile("dotkv_[\\w-]{43}|(?<=[0-9a-f]{16})[0-9a-f]{48}");
+    /** Tokens, JWTs and the ends of hashes, also in fields that are not meant for them. */
+    private static final Pattern SECRETS =
+            Pattern.compile("dotkv_[\\w-]{43}|eyJ[\\w.-]{40,}|(?<=[0-9a-f]{16})[0-9a-f]{48}");
 
     private final AuditLog denials;
     private final AuditLog calls;
@@ -79,9 +81,7 @@ final class AuditTrail implements AutoCloseable {
         Map<String, Object> fields = call.fields("call");
         if (request instanceof Message message
                 && WITHOUT_VALUES.matcher(call.rpc).matches()) {
-            Message shown = message instanceof JoinRequest join
-                    ? join.toBuilder().clearToken().clearPublicKey().build()
-                    : message;
+            Message shown = withoutSecrets(message);
             String text = shown.getSerializedSize() > AccessRecord.MAX_BYTES
                     ? "..."
                     : TextFormat.printer().emittingSingleLine(true).printToString(shown);
@@ -94,6 +94,21 @@ final class AuditTrail implements AutoCloseable {
         }
         fields.put("status", status);
         calls.write(fields);
+    }
+
+    private static Message withoutSecrets(Message request) {
+        if (request instanceof UpdatePolicyRequest update) {
+            UpdatePolicyRequest.Builder shown = update.toBuilder();
+            // What is no id may be a secret of any form.
+            shown.getChangesBuilderList().stream()
+                    .filter(change ->
+                            change.hasRevokeToken() && !change.getRevokeToken().matches("[0-9a-f]{16}"))
+                    .forEach(change -> change.setRevokeToken("..."));
+            return shown.build();
+        }
+        return request instanceof JoinRequest join
+                ? join.toBuilder().clearToken().clearPublicKey().build()
+                : request;
     }
 
     void writes(Supplier<CallInfo> call, List<ByteString> keys) {

@@ -5,10 +5,10 @@ import com.google.rpc.Code;
 import io.dotkv.launcher.connection.OpenConnection;
 import io.dotkv.launcher.policy.DeniedException;
 import io.dotkv.launcher.policy.PolicyRegister;
+import io.dotkv.launcher.tls.CertificateChain;
 import io.dotkv.launcher.tls.CertificateName;
 import io.grpc.Metadata;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +23,16 @@ final class Authenticator {
     private final Revocations revoked;
     private final PolicyRegister register;
     private final Optional<JwtVerifier> jwt;
+    private final String jwtUserPrefix;
     private final Map<X509Certificate, Optional<CertificateName>> names =
             new MapMaker().weakKeys().makeMap();
 
-    Authenticator(String cluster, PolicyRegister register, Optional<JwtVerifier> jwt, Revocations revoked) {
+    Authenticator(String cluster, PolicyRegister register, Optional<JwtVerifier> jwt, String jwtUserPrefix, Revocations revoked) {
         this.revoked = revoked;
         this.cluster = cluster;
         this.register = register;
         this.jwt = jwt;
+        this.jwtUserPrefix = jwtUserPrefix;
     }
 
     /** The caller with its current roles, or a {@link DeniedException} if its credentials are not valid. */
@@ -46,9 +48,7 @@ final class Authenticator {
             }
             return ofToken(authorization.substring(BEARER.length()).strip(), System.currentTimeMillis());
         }
-        return connection.chain().isEmpty()
-                ? Caller.ANONYMOUS
-                : ofCertificate(connection.chain().getFirst(), connection);
+        return connection.chain().presented().isEmpty() ? Caller.ANONYMOUS : ofCertificate(connection);
     }
 
     boolean knows(String secret) {
@@ -57,7 +57,7 @@ final class Authenticator {
 
     private Caller ofToken(String secret, long wallMillis) {
         if (jwt.isPresent() && secret.contains(".")) {
-            return user(jwt.get().subject(secret, wallMillis));
+            return user(jwtUserPrefix + jwt.get().subject(secret, wallMillis));
         }
         return user(register.current()
                 .token(secret, wallMillis)
@@ -66,23 +66,24 @@ final class Authenticator {
                 .getUser());
     }
 
-    private Caller ofCertificate(X509Certificate certificate, OpenConnection connection) {
-        CertificateName name = names.computeIfAbsent(certificate, CertificateName::of)
+    private Caller ofCertificate(OpenConnection connection) {
+        CertificateChain chain = connection.chain();
+        CertificateName name = names.computeIfAbsent(chain.presented().getFirst(), CertificateName::of)
                 .filter(each -> each.cluster().equals(cluster))
                 .orElseThrow(() -> refused(
                         "WRONG_CLUSTER", "The certificate names no node and no user of cluster " + cluster + "."));
-        if (connection.chain().stream().anyMatch(revoked::contains)) {
+        if (revoked.refuses(chain)) {
             // The client may have a newer one by now.
             connection.leaveSoon();
             throw refused("CERTIFICATE_REVOKED", "The certificate of " + name + ", or its issuer, is revoked.");
         }
-        if (name.isNode()) {
-            return Caller.node(name.name());
-        }
-        if (certificate.getNotAfter().toInstant().isBefore(Instant.now())) {
+        if (chain.isExpired()) {
             connection.leaveSoon();
         }
-        return user(name.name());
+        if (chain.wasExpired()) {
+            throw refused("CERTIFICATE_EXPIRED", "The certificate of " + name + ", or its issuer, has expired.");
+        }
+        return name.isNode() ? Caller.node(name.name()) : user(name.name());
     }
 
     private Caller user(String name) {

@@ -13,6 +13,7 @@ import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.JoinRequest;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.replication.grpc.PipelineCheck;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call under access control. The caller is checked before the request is read, and the keys before the handler gets
- * it. A stream is checked again each second, so that it ends with its role or token. To the handler, a call that is
- * denied looks cancelled.
+ * it. A stream or a waiting {@code Lock} is checked again each second and with each new policy, so that it ends with
+ * its role or token. To the handler, a call that is denied looks cancelled.
  *
  * <p>Threading: requests come on the event loop, answers and rechecks on any thread.
  */
@@ -47,7 +48,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
-     * For sending a request, or taking an answer. Counted in rechecks, so that a pause of this process does not count.
+     * For sending a request, or taking an answer. Counted in ticks, so that a pause of this process does not count.
      */
     private static final int STALL_SECONDS = 30;
 
@@ -56,11 +57,13 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final OpenConnection connection;
     private final @Nullable String authorization;
     private final boolean isPipeline;
+    private final boolean isLock;
     private final AtomicInteger stalledSeconds = new AtomicInteger();
     private volatile Caller caller = Caller.ANONYMOUS;
     private volatile @Nullable UserQuota quota;
     private volatile @Nullable Q request;
     private volatile boolean waitsForClient;
+    private volatile boolean hasBegun;
     private volatile boolean isDenied;
     private volatile boolean isClosed;
     private volatile Status status = Status.CANCELLED;
@@ -74,6 +77,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         this.authorization = authorization;
         connection = Objects.requireNonNull(call.getAttributes().get(OpenConnection.KEY));
         isPipeline = rpc().equals(ReplicationServiceGrpc.getPipelineMethod().getFullMethodName());
+        isLock = rpc().equals(LockServiceGrpc.getLockMethod().getFullMethodName());
     }
 
     Listener<Q> start(Metadata headers, ServerCallHandler<Q, R> next) {
@@ -140,7 +144,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     /** Once a second. */
-    void recheck() {
+    void abortIfStalled() {
         // A watch ends by itself when its consumer is slow.
         boolean isUnread = !getMethodDescriptor().getType().clientSendsOneMessage() && !isReady();
         if ((waitsForClient || isUnread)
@@ -148,8 +152,12 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 && stalledSeconds.incrementAndGet() > STALL_SECONDS) {
             connection.abort();
         }
-        // A unary call is checked once more when its request is complete, and is answered after that.
-        if (isClosed || getMethodDescriptor().getType().serverSendsOneMessage()) {
+    }
+
+    /** Ends the call if its caller could not begin it now. */
+    void recheck() {
+        // Other unary calls do not wait. They are checked once more when their request is complete.
+        if (isClosed || (getMethodDescriptor().getType().serverSendsOneMessage() && !isLock)) {
             return;
         }
         try {
@@ -205,7 +213,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private synchronized void deny(DeniedException denial) {
         if (!isClosed) {
             control.audit().denied(info(), denial.reason(), denial.getMessage());
-            StatusRuntimeException failure = StatusProto.toStatusRuntimeException(denial.status());
+            // A lock may have been granted at this moment. It is free again when its lease ends.
+            StatusRuntimeException failure = StatusProto.toStatusRuntimeException(
+                    isLock && hasBegun ? denial.statusWithoutOutcome() : denial.status());
             isDenied = true;
             close(failure.getStatus(), Objects.requireNonNull(failure.getTrailers()));
         }
@@ -247,6 +257,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     @SuppressWarnings("unchecked") // The filtered answer has the type of the answer.
     public synchronized void sendMessage(R message) {
         stalledSeconds.set(0);
+        if (isLock) {
+            recheck();
+        }
         if (quota != null && getMethodDescriptor().getType().serverSendsOneMessage()) {
             countAnswer(((Message) message).getSerializedSize());
         }
@@ -334,6 +347,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             if (!isDenied) {
                 waitForClient(isClosed);
                 count(getMethodDescriptor().getType().serverSendsOneMessage() ? -parsedBytes : 0);
+                hasBegun = true;
                 super.onHalfClose();
             }
         }

@@ -23,8 +23,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +41,8 @@ public final class NodeSecurity implements AutoCloseable {
     private final SecurityOptions options;
     private final AccessTable table;
     private final PolicyRegister register = new PolicyRegister();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("dotkv-security").factory());
+    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().daemon().name("dotkv-security").factory(), new ThreadPoolExecutor.DiscardPolicy());
     private Optional<NodeCertificates> certificates = Optional.empty();
     private Optional<CertificateAuthority> authority = Optional.empty();
     private Optional<AccessControl> control = Optional.empty();
@@ -73,6 +74,10 @@ public final class NodeSecurity implements AutoCloseable {
             LOG.warn(
                     "INSECURE: everybody who reaches this node can read, change and delete all data, and can act as a node. Traffic can be read on the network. See docs/security.md.");
         }
+        if (options.jwtNamesAnyUser()) {
+            LOG.warn(
+                    "The subject of a JWT can name any user, also an admin. Keep the users of the issuer apart with --jwt-user-prefix. See docs/security.md.");
+        }
         return security;
     }
 
@@ -83,7 +88,7 @@ public final class NodeSecurity implements AutoCloseable {
 
     private void protect(Path folder, Path data, long userBytes) throws IOException {
         Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register);
-        NodeCertificates own = new NodeCertificates(folder, revoked::contains);
+        NodeCertificates own = new NodeCertificates(folder, revoked::refuses);
         String cluster = own.name().cluster();
         Optional<JwtVerifier> jwt = options.jwtKeys == null
                 ? Optional.empty()
@@ -94,29 +99,30 @@ public final class NodeSecurity implements AutoCloseable {
         AuditTrail audit = new AuditTrail(
                 Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
         AccessControl checks = new AccessControl(
-                table, new Authenticator(cluster, register, jwt, revoked), audit, () -> isOpen, userBytes);
+                table, new Authenticator(cluster, register, jwt, Objects.requireNonNullElse(options.jwtUserPrefix, ""), revoked), audit, () -> isOpen, userBytes);
         isOpen = options.isInsecure && Files.notExists(markIn(data));
         certificates = Optional.of(own);
         control = Optional.of(checks);
         everySecond(() -> closeIfEnabled(markIn(data)));
         everySecond(checks::tick);
+        register.onChange(() -> timer.execute(logged(checks::recheck)));
         everySecond(revoked::save);
         everySecond(own::reload);
         jwt.ifPresent(verifier -> everySecond(verifier::reload));
     }
 
     private void everySecond(Runnable task) {
-        var _ = timer.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException e) {
-                        LOG.error("unexpected error in a security check", e);
-                    }
-                },
-                1,
-                1,
-                TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(logged(task), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private static Runnable logged(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("unexpected error in a security check", e);
+            }
+        };
     }
 
     private void closeIfEnabled(Path mark) {
@@ -168,7 +174,7 @@ public final class NodeSecurity implements AutoCloseable {
 
     /** The gRPC service for the policy. */
     public BindableService service() {
-        return new SecurityGrpcService(register, certificates, authority, this::protection);
+        return new SecurityGrpcService(register, certificates, authority, this::protection, options.jwtNamesAnyUser());
     }
 
     public Optional<NodeCertificates> certificates() {

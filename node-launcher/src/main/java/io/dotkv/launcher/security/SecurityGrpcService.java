@@ -14,8 +14,10 @@ import io.dotkv.launcher.policy.AccessPolicy;
 import io.dotkv.launcher.policy.DeniedException;
 import io.dotkv.launcher.policy.PolicyChanges;
 import io.dotkv.launcher.policy.PolicyRegister;
+import io.dotkv.launcher.policy.RevocationList;
 import io.dotkv.launcher.policy.Secrets;
 import io.dotkv.launcher.tls.CertificateAuthority;
+import io.dotkv.launcher.tls.CertificateChain;
 import io.dotkv.launcher.tls.CertificateName;
 import io.dotkv.launcher.tls.NodeCertificates;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
@@ -55,16 +57,19 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
     private final Optional<NodeCertificates> certificates;
     private final Optional<CertificateAuthority> authority;
     private final Supplier<Protection> protection;
+    private final boolean jwtNamesAnyUser;
 
     SecurityGrpcService(
             PolicyRegister register,
             Optional<NodeCertificates> certificates,
             Optional<CertificateAuthority> authority,
-            Supplier<Protection> protection) {
+            Supplier<Protection> protection,
+            boolean jwtNamesAnyUser) {
         this.register = register;
         this.certificates = certificates;
         this.authority = authority;
         this.protection = protection;
+        this.jwtNamesAnyUser = jwtNamesAnyUser;
     }
 
     @Override
@@ -79,8 +84,9 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
 
     @Override
     public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> out) {
-        GetStatusResponse.Builder status = GetStatusResponse.newBuilder().setProtection(protection.get());
+        GetStatusResponse.Builder status = GetStatusResponse.newBuilder().setProtection(protection.get()).setJwtNamesAnyUser(jwtNamesAnyUser);
         certificates.ifPresent(own -> status.setCertificateSerial(own.serial())
+                .addAllCertificateChain(own.chain().all().map(RevocationList::idOf).toList())
                 .setCertificateExpiresAt(Timestamps.fromSeconds(own.expiresAt().getEpochSecond())));
         register.known().ifPresent(policy -> status.setPolicyRevision(policy.revision()));
         out.onNext(status.build());
@@ -108,12 +114,23 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
                     .anyMatch(change -> change.getCreateToken().getUses() != 0)) {
                 requireAuthority();
             }
-            return register.update(policy ->
-                            PolicyChanges.apply(policy.message(), request.getChangesList(), System.currentTimeMillis()))
+            return register.update(policy -> changed(policy, request))
                     .thenApply(revision -> UpdatePolicyResponse.newBuilder()
                             .setRevision(revision)
                             .build());
         });
+    }
+
+    /** Nodes that refuse each other cannot agree to take a revocation back. */
+    private Policy changed(AccessPolicy before, UpdatePolicyRequest request) {
+        Policy after = PolicyChanges.apply(before.message(), request.getChangesList(), System.currentTimeMillis());
+        CertificateChain issuers = certificates.orElseThrow().chain().issuers();
+        require(
+                request.getForce()
+                        || before.revocations().refuses(issuers)
+                        || !new RevocationList(after).refuses(issuers),
+                "that would revoke an issuer of this node, and cut off all nodes of that issuer");
+        return after;
     }
 
     @Override

@@ -74,6 +74,14 @@ public final class SecurityOptions {
     String jwtAudience;
 
     @Option(
+            names = "--jwt-user-prefix",
+            paramLabel = "TEXT",
+            description =
+                    "The user of a JWT is this text and its subject, such as oidc:alice. Without one, the issuer can name any user, also an admin.")
+    @Nullable
+    String jwtUserPrefix;
+
+    @Option(
             names = "--health-for",
             paramLabel = "WHOM",
             description = "Who may call the gRPC health service: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
@@ -106,6 +114,11 @@ public final class SecurityOptions {
     @Nullable
     Integer connectionsPerAddress;
 
+    /** Whether nobody has chosen how the subjects of JWTs are kept apart from other users. */
+    boolean jwtNamesAnyUser() {
+        return jwtKeys != null && jwtUserPrefix == null;
+    }
+
     /** The name of the node in its certificate. */
     public Optional<String> nodeName() {
         try {
@@ -129,6 +142,10 @@ public final class SecurityOptions {
                         && (authority != null || jwtKeys != null || auditFolder != null || !auditedPrefixes.isEmpty()),
                 "--ca, --jwt-keys, --audit-log and --audit-writes need --certs");
         refuse((jwtKeys == null) != jwtIssuer.isEmpty(), "--jwt-keys and --jwt-issuer need each other");
+        refuse(jwtKeys == null && jwtUserPrefix != null, "--jwt-user-prefix needs --jwt-keys");
+        refuse(
+                jwtUserPrefix != null && !jwtUserPrefix.matches("[A-Za-z0-9._@:/|-]{0,64}"),
+                "--jwt-user-prefix has at most 64 letters, digits and characters of ._-@:/|");
         refuse(
                 connectionsPerAddress != null && connectionsPerAddress < 1,
                 "--max-connections-per-address takes 1 or more");

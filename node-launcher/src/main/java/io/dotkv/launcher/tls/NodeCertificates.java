@@ -22,17 +22,21 @@ public final class NodeCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
     private final Path folder;
-    private final Predicate<X509Certificate> isRevoked;
+    private final Predicate<CertificateChain> isRevoked;
     private final CertificateName name;
     private volatile Contexts current;
     private String loaded;
     private int failures;
     private Instant warned = Instant.EPOCH;
 
-    private record Contexts(TlsFiles files, SslContext server, SslContext client, SslContext http) {}
+    private record Contexts(TlsFiles files, SslContext server, SslContext client, SslContext http) {
+        CertificateChain chain() {
+            return CertificateChain.of(files.chain(), files);
+        }
+    }
 
     /** Refuses files that other nodes would refuse. */
-    public NodeCertificates(Path folder, Predicate<X509Certificate> isRevoked) throws IOException {
+    public NodeCertificates(Path folder, Predicate<CertificateChain> isRevoked) throws IOException {
         this.folder = folder;
         this.isRevoked = isRevoked;
         loaded = texts();
@@ -78,7 +82,7 @@ public final class NodeCertificates {
         try {
             String texts = texts();
             if (!texts.equals(loaded)) {
-                current = load();
+                replace(load());
                 loaded = texts;
                 LOG.info(
                         "The certificates in {} were reloaded; serial number {}, valid until {}.",
@@ -101,6 +105,18 @@ public final class NodeCertificates {
                     expiresAt(),
                     folder);
         }
+    }
+
+    private void replace(Contexts next) throws IOException {
+        if (isRevoked.test(next.chain()) && !isRevoked.test(chain())) {
+            throw new IOException("the certificate in " + folder + ", or its issuer, is revoked");
+        }
+        current = next;
+    }
+
+    /** The own certificate and its issuers. */
+    public CertificateChain chain() {
+        return current.chain();
     }
 
     public CertificateName name() {
@@ -129,7 +145,7 @@ public final class NodeCertificates {
         return current.client;
     }
 
-    boolean isRevoked(X509Certificate peer) {
+    boolean isRevoked(CertificateChain peer) {
         return isRevoked.test(peer);
     }
 }

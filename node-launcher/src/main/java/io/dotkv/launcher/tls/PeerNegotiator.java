@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.security.cert.CertificateException;
@@ -42,11 +43,14 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+        SslContext tls = certificates.client();
         ChannelHandler negotiation = (allowsPlaintext.getAsBoolean() && hasFailed.getAndSet(false)
                         ? InternalProtocolNegotiators.plaintext()
-                        : InternalProtocolNegotiators.tls(certificates.client(), null, null))
+                        : InternalProtocolNegotiators.tls(tls, null, null))
                 .newHandler(http2);
         return new ChannelInboundHandlerAdapter() {
+            private CertificateChain peer = CertificateChain.NONE;
+
             @Override
             public void handlerAdded(ChannelHandlerContext context) {
                 context.pipeline().addAfter(context.name(), null, negotiation);
@@ -58,12 +62,13 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
                 SslHandler handler = context.pipeline().get(SslHandler.class);
                 if (handler != null) {
                     var _ = handler.handshakeFuture().addListener(done -> {
+                        if (done.isSuccess()) {
+                            peer = TlsFiles.peerOf(tls, handler.engine().getSession());
+                        }
                         // Not a part of the handshake, since a resumed session skips its checks.
-                        boolean isRevoked = !isAllowed(handler);
-                        ended(
-                                http2.getAuthority(),
-                                isRevoked ? new CertificateException("its certificate is revoked") : done.cause());
-                        if (isRevoked) {
+                        CertificateException refusal = refusalOf(peer);
+                        ended(http2.getAuthority(), refusal == null ? done.cause() : refusal);
+                        if (refusal != null) {
                             var _ = context.close();
                         }
                     });
@@ -71,7 +76,7 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
                 ScheduledFuture<?> check = context.executor()
                         .scheduleWithFixedDelay(
                                 () -> {
-                                    if (!isAllowed(handler)) {
+                                    if (handler == null ? !allowsPlaintext.getAsBoolean() : refusalOf(peer) != null) {
                                         var _ = context.close();
                                     }
                                 },
@@ -83,15 +88,12 @@ public final class PeerNegotiator implements InternalProtocolNegotiator.Protocol
         };
     }
 
-    /**
-     * An open connection ends when the certificate of its node is revoked, or when it has no TLS and that is required
-     * now.
-     */
-    private boolean isAllowed(@Nullable SslHandler tls) {
-        return tls == null
-                ? allowsPlaintext.getAsBoolean()
-                : !tls.handshakeFuture().isSuccess()
-                        || TlsFiles.chainOf(tls.engine().getSession()).stream().noneMatch(certificates::isRevoked);
+    /** Why a connection to this node must end, if it must. */
+    private @Nullable CertificateException refusalOf(CertificateChain peer) {
+        if (certificates.isRevoked(peer)) {
+            return new CertificateException("its certificate is revoked");
+        }
+        return peer.isExpired() ? new CertificateException("its certificate has expired") : null;
     }
 
     private void ended(String address, @Nullable Throwable failure) {

@@ -6,12 +6,14 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +45,8 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
     /** Only suites with forward secrecy and authenticated encryption. */
     public static final List<String> SUITES = Http2SecurityUtil.CIPHERS;
 
+    private static final AttributeKey<TlsFiles> SOURCE = AttributeKey.valueOf("dotkv-tls-files");
+
     public static TlsFiles read(Path folder) throws IOException {
         List<X509Certificate> roots = PemFiles.certificates(folder.resolve(ROOTS));
         if (Files.notExists(folder.resolve(CERTIFICATE))) {
@@ -60,14 +64,26 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
         PemFiles.write(folder.resolve(CERTIFICATE), certificate);
     }
 
-    /** The certificates that the other side has presented. */
-    public static List<X509Certificate> chainOf(SSLSession session) {
+    /** The chain of the other side, with the authorities that the context of the handshake trusts. */
+    public static CertificateChain peerOf(SslContext context, SSLSession session) {
         try {
-            return Stream.of(session.getPeerCertificates())
-                    .map(X509Certificate.class::cast)
-                    .toList();
+            return CertificateChain.of(
+                    Stream.of(session.getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList(),
+                    context.attributes().attr(SOURCE).get());
         } catch (SSLPeerUnverifiedException none) {
-            return List.of();
+            return CertificateChain.NONE;
+        }
+    }
+
+    /** Whether a handshake would accept this chain now. */
+    boolean trusts(List<X509Certificate> other) {
+        try {
+            trust().checkClientTrusted(other.toArray(X509Certificate[]::new), "UNKNOWN");
+            return true;
+        } catch (CertificateException | IOException refused) {
+            return false;
         }
     }
 
@@ -118,11 +134,13 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
                 .build();
     }
 
-    private static SslContext build(SslContextBuilder builder) throws IOException {
-        return GrpcSslContexts.configure(builder)
+    private SslContext build(SslContextBuilder builder) throws IOException {
+        SslContext context = GrpcSslContexts.configure(builder)
                 .protocols(PROTOCOLS)
                 .ciphers(SUITES, SupportedCipherSuiteFilter.INSTANCE)
                 .build();
+        context.attributes().attr(SOURCE).set(this);
+        return context;
     }
 
     X509ExtendedTrustManager trust() throws IOException {

@@ -15,7 +15,6 @@ import io.dotkv.launcher.client.Credentials;
 import io.dotkv.launcher.tls.CertificateAuthority;
 import io.dotkv.launcher.tls.PemFiles;
 import io.dotkv.launcher.tls.TlsFiles;
-import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import java.io.IOException;
@@ -47,12 +46,14 @@ public final class CertCommand implements Runnable {
                 .addSubcommand(new CreateClientCommand(console))
                 .addSubcommand(new JoinCommand(console))
                 .addSubcommand(new ShowCommand(console))
-                .addSubcommand(new RevokeCertificateCommand(console));
+                .addSubcommand(new RevokeCertificateCommand(console))
+                .addSubcommand(new UnrevokeCertificateCommand(console))
+                .addSubcommand(new ListRevocationsCommand(console));
     }
 
     @Override
     public void run() {
-        throw new UsageException("missing subcommand: create-ca, create-node, create-client, join, show or revoke");
+        throw new UsageException("missing subcommand: create-ca, create-node, create-client, join, show, revoke, unrevoke or revoked");
     }
 
     @Command(
@@ -203,7 +204,7 @@ public final class CertCommand implements Runnable {
 
     @Command(
             name = "show",
-            description = "Shows names, serial numbers and expiry.",
+            description = "Shows names, serial numbers, expiry and issuers.",
             exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
     static final class ShowCommand extends CertificateFileCommand {
         @Parameters(index = "0", paramLabel = "PATH", description = "A certificate, or a folder of them.")
@@ -216,42 +217,6 @@ public final class CertCommand implements Runnable {
         @Override
         void run() throws IOException {
             show(path);
-        }
-    }
-
-    @Command(
-            name = "revoke",
-            description = "Makes all nodes refuse a certificate of a node or user, for good.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
-    static final class RevokeCertificateCommand extends PolicyCommand {
-        @Parameters(index = "0", paramLabel = "SERIAL", description = "The serial number that dotkv cert show prints.")
-        private String serial = "";
-
-        @Option(names = "--force", description = "Also if a member uses it, which is then cut off.")
-        private boolean force;
-
-        RevokeCertificateCommand(Console console) {
-            super(console);
-        }
-
-        @Override
-        void run(Client client) throws CallFailed {
-            List<String> users = force ? List.of() : SecurityReport.of(client).using(serial);
-            refuse(
-                    !users.isEmpty(),
-                    String.join(", ", users)
-                            + " uses this certificate, and would be cut off. Renew it first, or add --force");
-            update(
-                    client,
-                    "Certificates with this serial number are refused from now on.",
-                    Change.newBuilder().setRevokeCertificate(serial));
         }
     }
 }

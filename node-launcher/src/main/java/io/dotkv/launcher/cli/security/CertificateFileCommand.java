@@ -66,7 +66,7 @@ abstract class CertificateFileCommand extends ConsoleCommand {
             console.out().println(Json.of(rows));
             return;
         }
-        Table table = new Table().row("FILE", "NAME", "HOSTS", "SERIAL", "EXPIRES");
+        Table table = new Table().row("FILE", "NAME", "HOSTS", "SERIAL", "EXPIRES", "ISSUER");
         rows.forEach(row -> table.row(row.values().toArray(String[]::new)));
         table.printTo(console.out());
     }
@@ -84,6 +84,8 @@ abstract class CertificateFileCommand extends ConsoleCommand {
                 "serial",
                 CertificateName.serialOf(certificate),
                 "expiresAt",
-                certificate.getNotAfter().toInstant().toString());
+                certificate.getNotAfter().toInstant().toString(),
+                "issuer",
+                certificate.getIssuerX500Principal().getName());
     }
 }

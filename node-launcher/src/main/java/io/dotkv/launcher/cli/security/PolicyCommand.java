@@ -79,7 +79,11 @@ abstract class PolicyCommand extends ConsoleCommand {
     }
 
     final void update(Client client, String done, Change.Builder change) throws CallFailed {
-        UpdatePolicyResponse response = send(client, Stream.of(change));
+        update(client, done, UpdatePolicyRequest.newBuilder().addChanges(change));
+    }
+
+    final void update(Client client, String done, UpdatePolicyRequest.Builder request) throws CallFailed {
+        UpdatePolicyResponse response = send(client, request);
         console.out().println(isJson() ? Json.of(response) : done);
     }
 
@@ -88,9 +92,9 @@ abstract class PolicyCommand extends ConsoleCommand {
             throws CallFailed {
         String secret = Secrets.create();
         String id = Secrets.id(token.setSha256(Secrets.hash(secret)).getSha256());
-        var _ = send(
-                client,
-                Stream.concat(Stream.of(before), Stream.of(Change.newBuilder().setCreateToken(token))));
+        UpdatePolicyRequest.Builder request = UpdatePolicyRequest.newBuilder();
+        Stream.of(before).forEach(request::addChanges);
+        var _ = send(client, request.addChanges(Change.newBuilder().setCreateToken(token)));
         console.out()
                 .println(
                         isJson()
@@ -99,19 +103,19 @@ abstract class PolicyCommand extends ConsoleCommand {
         console.say("The token has the id " + id + ". It cannot be shown again.");
     }
 
-    private UpdatePolicyResponse send(Client client, Stream<Change.Builder> changes) throws CallFailed {
+    private UpdatePolicyResponse send(Client client, UpdatePolicyRequest.Builder request) throws CallFailed {
         try {
             UpdatePolicyResponse response = client.writeUntilKnown(
                     SecurityServiceGrpc.getUpdatePolicyMethod(),
-                    UpdatePolicyRequest.newBuilder()
-                            .addAllChanges(changes.map(Change.Builder::build).toList())
-                            .build());
+request.build());
             awaitSpread(client, response.getRevision());
             return response;
         } catch (CallFailed failure) {
             if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
                 console.say(
                         "The change needs a majority of the cluster register, and may still take effect. See dotkv cluster status, and repeat the command.");
+            } else if (failure.sentence().endsWith("a change is empty.")) {
+                console.say(failure.endpoint() + " does not know this kind of change. Send it to an upgraded node.");
             }
             throw failure;
         }

@@ -8,9 +8,11 @@ import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.ClusterSurvey;
+import io.dotkv.launcher.policy.RevocationList;
 import io.dotkv.launcher.tls.TlsFiles;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.Member;
+import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.proto.security.v1.GetStatusRequest;
 import io.dotkv.proto.security.v1.GetStatusResponse;
 import io.dotkv.proto.security.v1.Protection;
@@ -73,10 +75,25 @@ public record SecurityReport(List<String> members, Map<String, GetStatusResponse
         return where(status -> !status.hasCertificateExpiresAt());
     }
 
-    List<String> using(String serial) {
-        String digits = serial.replace(":", "").replaceFirst("^0+", "");
-        return where(status -> status.hasCertificateExpiresAt()
-                && status.getCertificateSerial().equalsIgnoreCase(digits));
+    /** Those that a revocation would cut off; without an issuer, one for any issuer. */
+    List<String> using(CertificateId id) {
+        return where(status -> status.getCertificateChainCount() == 0
+                ? status.getCertificateSerial().equals(id.getSerial())
+                : status.getCertificateChainList().stream()
+                        .anyMatch(each -> each.getSerial().equals(id.getSerial())
+                                && (id.getIssuer().isEmpty()
+                                        || RevocationList.isSameIssuer(each.getIssuer(), id.getIssuer()))));
+    }
+
+    /** Those that have not answered, or that know nothing of issuers. */
+    List<String> withoutChain() {
+        return where(status -> status.getCertificateChainCount() == 0);
+    }
+
+    boolean knowsIssuer(String issuer) {
+        return answers.values().stream()
+                .flatMap(status -> status.getCertificateChainList().stream())
+                .anyMatch(each -> RevocationList.isSameIssuer(each.getIssuer(), issuer));
     }
 
     List<String> notAt(long revision) {
@@ -88,13 +105,18 @@ public record SecurityReport(List<String> members, Map<String, GetStatusResponse
         return notAt(revision).stream().anyMatch(answers::containsKey);
     }
 
-    /** Sentences on insecure nodes, and on certificates that expire soon. */
+    /** Sentences on insecure nodes, on JWTs, and on certificates that expire soon. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         List<String> open = where(status -> status.getProtection() == Protection.INSECURE);
         if (!open.isEmpty()) {
             warnings.add("INSECURE: everybody who reaches " + String.join(", ", open)
                     + " can read, change and delete all data (--insecure).");
+        }
+        List<String> sharing = where(GetStatusResponse::getJwtNamesAnyUser);
+        if (!sharing.isEmpty()) {
+            warnings.add("WARNING: a JWT can name any user, also an admin, on " + String.join(", ", sharing)
+                    + ". Set --jwt-user-prefix.");
         }
         long soon = Instant.now().plus(TlsFiles.WARNING).getEpochSecond();
         List<String> expiring = where(status -> status.hasCertificateExpiresAt()

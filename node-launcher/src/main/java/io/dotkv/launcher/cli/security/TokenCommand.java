@@ -92,6 +92,13 @@ public final class TokenCommand implements Runnable {
 
         @Override
         void run(Client client) throws CallFailed {
+            if (id.contains(".")) {
+                // It is a secret, so it is not sent.
+                throw CallFailed.ofRefusal(
+                        client.endpoints().getFirst(),
+                        "INVALID_CHANGE",
+                        "Nothing was changed: that is no id of dotkv token list. A JWT cannot be revoked: revoke the roles of its user, or remove the key of its issuer.");
+            }
             update(client, "The token is revoked.", Change.newBuilder().setRevokeToken(id));
         }
     }
