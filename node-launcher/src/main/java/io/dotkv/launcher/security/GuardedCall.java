@@ -58,6 +58,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final @Nullable String authorization;
     private final boolean isPipeline;
     private final boolean isLock;
+    private final PipelineDrain drain = new PipelineDrain();
     private final AtomicInteger stalledSeconds = new AtomicInteger();
     private volatile Caller caller = Caller.ANONYMOUS;
     private volatile @Nullable UserQuota quota;
@@ -168,9 +169,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             }
         } catch (DeniedException denial) {
             if (isPipeline) {
-                // Writes may be under way. Only those that follow are refused.
-                caller = Caller.ANONYMOUS;
-                connection.leaveSoon();
+                drain.stop(denial).ifPresent(this::deny);
             } else {
                 deny(denial);
             }
@@ -269,6 +268,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                             ? (R) new KeyCheck(caller).readable(changes)
                             : message);
         }
+        if (isPipeline) {
+            drain.answered().ifPresent(this::deny);
+        }
     }
 
     /** The result of a write is always told. A strict batch with a large answer has changed nothing. */
@@ -327,7 +329,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             } catch (DeniedException denial) {
                 deny(denial);
             }
-            if (!isDenied) {
+            if (!isDenied && (!isPipeline || drain.begin())) {
                 super.onMessage(message);
             }
         }

@@ -39,7 +39,7 @@ public final class NodeCertificates {
     public NodeCertificates(Path folder, Predicate<CertificateChain> isRevoked) throws IOException {
         this.folder = folder;
         this.isRevoked = isRevoked;
-        loaded = texts();
+        loaded = TlsFiles.texts(folder);
         name = nameIn(folder);
         current = load();
     }
@@ -51,12 +51,6 @@ public final class NodeCertificates {
                 .filter(CertificateName::isNode)
                 .orElseThrow(() -> new IOException(
                         file + " is not the certificate of a node: it needs the URI name spiffe://CLUSTER/node/NAME"));
-    }
-
-    private String texts() throws IOException {
-        return PemFiles.read(folder.resolve(TlsFiles.ROOTS))
-                + PemFiles.read(folder.resolve(TlsFiles.CERTIFICATE))
-                + PemFiles.read(folder.resolve(TlsFiles.KEY));
     }
 
     private Contexts load() throws IOException {
@@ -80,7 +74,7 @@ public final class NodeCertificates {
     /** Takes the files if they have changed and are valid, and warns of the expiry once a day. */
     public void reload() {
         try {
-            String texts = texts();
+            String texts = TlsFiles.texts(folder);
             if (!texts.equals(loaded)) {
                 replace(load());
                 loaded = texts;
@@ -110,6 +104,11 @@ public final class NodeCertificates {
     private void replace(Contexts next) throws IOException {
         if (isRevoked.test(next.chain()) && !isRevoked.test(chain())) {
             throw new IOException("the certificate in " + folder + ", or its issuer, is revoked");
+        }
+        if (!current.files.trusts(next.files.chain()) && current.files.trusts(current.files.chain())) {
+            LOG.warn(
+                    "The certificate in {} and its authority have come together. Nodes and clients refuse this node until their ca.crt has that authority too. See docs/security.md.",
+                    folder);
         }
         current = next;
     }

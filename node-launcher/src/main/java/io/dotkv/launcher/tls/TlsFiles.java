@@ -35,7 +35,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain, Optional<PrivateKey> key) {
     public static final String ROOTS = "ca.crt";
     public static final String CERTIFICATE = "tls.crt";
-    static final String KEY = "tls.key";
+    public static final String KEY = "tls.key";
 
     /** How long before its expiry a certificate is warned of. */
     public static final Duration WARNING = Duration.ofDays(30);
@@ -54,6 +54,14 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
         }
         List<X509Certificate> chain = PemFiles.certificates(folder.resolve(CERTIFICATE));
         return new TlsFiles(roots, chain, Optional.of(PemFiles.key(folder.resolve(KEY), chain.getFirst())));
+    }
+
+    /** The content of the files, to tell whether they have changed. */
+    public static String texts(Path folder) throws IOException {
+        String roots = PemFiles.read(folder.resolve(ROOTS));
+        return Files.notExists(folder.resolve(CERTIFICATE))
+                ? roots
+                : roots + PemFiles.read(folder.resolve(CERTIFICATE)) + PemFiles.read(folder.resolve(KEY));
     }
 
     /** Writes a folder. Roots that it has stay trusted, so that an authority can be replaced step by step. */

@@ -4,9 +4,10 @@ import static io.dotkv.launcher.cli.format.UsageException.refuse;
 
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.client.Credentials;
+import io.dotkv.launcher.client.Renewable;
 import io.dotkv.launcher.tls.PemFiles;
-import io.dotkv.launcher.tls.TlsFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ public final class CredentialOptions {
             paramLabel = "FILE",
             defaultValue = "${env:DOTKV_TOKEN_FILE}",
             description =
-                    "File with a token or JWT; also read from DOTKV_TOKEN_FILE. DOTKV_TOKEN takes the token itself.")
+                    "File with a token or JWT, which may be renewed meanwhile; also read from DOTKV_TOKEN_FILE. DOTKV_TOKEN takes the token itself.")
     private @Nullable Path tokenFile;
 
     private @Nullable String token;
@@ -41,31 +42,46 @@ public final class CredentialOptions {
         return Objects.requireNonNull(certs);
     }
 
-    /** Empty for none. The file is read once, since it may be a pipe. */
+    /** The token at the start of the command; empty for none. */
     public String token() {
-        try {
-            if (token == null) {
-                token = (tokenFile == null ? System.getenv().getOrDefault("DOTKV_TOKEN", "") : PemFiles.read(tokenFile))
-                        .strip();
+        if (token == null) {
+            try {
+                token = tokenFile == null
+                        ? checked(System.getenv().getOrDefault("DOTKV_TOKEN", ""), "DOTKV_TOKEN")
+                        : tokenIn(tokenFile);
+            } catch (IOException e) {
+                throw new UsageException((tokenFile == null ? "" : "--token-file: ") + e.getMessage());
             }
-        } catch (IOException e) {
-            throw new UsageException("--token-file: " + e.getMessage());
         }
-        refuse(tokenFile != null && token.isEmpty(), "the token file " + tokenFile + " is empty");
-        refuse(
-                !token.matches("[!-~]*"),
-                Objects.requireNonNullElse(tokenFile, "DOTKV_TOKEN")
-                        + " has no token, which is one word of ASCII characters");
         return token;
     }
 
-    /** Reads the files; a usage error if they are not valid. */
+    private static String tokenIn(Path file) throws IOException {
+        String text = checked(PemFiles.read(file), file.toString());
+        if (text.isEmpty()) {
+            throw new IOException("the token file " + file + " is empty");
+        }
+        return text;
+    }
+
+    private static String checked(String text, String source) throws IOException {
+        if (!text.strip().matches("[!-~]*")) {
+            throw new IOException(source + " has no token, which is one word of ASCII characters");
+        }
+        return text.strip();
+    }
+
+    /** Credentials that follow their files; a usage error if those are not valid now. */
     public Credentials read() {
-        refuse(
-                certs == null && !token().isEmpty(),
-                "a token is sent over TLS only; add --certs with the folder of ca.crt");
+        String first = token();
+        refuse(certs == null && !first.isEmpty(), "a token is sent over TLS only; add --certs with the folder of ca.crt");
+        Path file = tokenFile;
+        // A pipe can be read only once.
+        Renewable<String> followed = file != null && Files.isRegularFile(file)
+                ? new Renewable<>(first, _ -> tokenIn(file))
+                : Renewable.fixed(first);
         try {
-            return certs == null ? Credentials.NONE : Credentials.of(TlsFiles.read(certs), token());
+            return certs == null ? Credentials.NONE : Credentials.following(certs, followed);
         } catch (IOException e) {
             throw new UsageException("--certs: " + e.getMessage());
         }
