@@ -85,8 +85,8 @@ final class CredentialsInUse implements ClientInterceptor, InternalProtocolNegot
                 super.onClose(status, trailers);
                 return;
             }
-            StatusRuntimeException passing = StatusProto.toStatusRuntimeException(
-                    StatusProto.fromStatusAndTrailers(status, trailers).toBuilder()
+            StatusRuntimeException passing =
+                    StatusProto.toStatusRuntimeException(StatusProto.fromStatusAndTrailers(status, trailers).toBuilder()
                             .setCode(Code.UNAVAILABLE_VALUE)
                             .build());
             super.onClose(passing.getStatus(), Objects.requireNonNull(passing.getTrailers()));

@@ -119,7 +119,8 @@ final class FirstBytes extends ChannelDuplexHandler {
 
     private void handOver(ChannelHandlerContext context) {
         if (encryption != null) {
-            connection.encryptedFor(TlsFiles.peerOf(encryption.context, encryption.handler.engine().getSession()));
+            connection.encryptedFor(TlsFiles.peerOf(
+                    encryption.context, encryption.handler.engine().getSession()));
         }
         decided = true;
         stopWaiting();
@@ -203,7 +204,7 @@ final class FirstBytes extends ChannelDuplexHandler {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (encryption != null && !decided) {
             decided = true;
-            count(Reason.HANDSHAKE, context);
+            turnedAway.countHandshake(cause, connection.from());
         }
         close(context);
     }

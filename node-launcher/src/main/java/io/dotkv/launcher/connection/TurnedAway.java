@@ -1,5 +1,7 @@
 package io.dotkv.launcher.connection;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -20,6 +22,7 @@ public final class TurnedAway {
     private final Executor inAMinute;
     private final Map<Reason, Long> counts = new EnumMap<>(Reason.class);
     private @Nullable SocketAddress last;
+    private String handshake = "";
     private boolean quiet;
 
     /** Why a connection was turned away. */
@@ -59,6 +62,15 @@ public final class TurnedAway {
         }
     }
 
+    /** The cause can quote the certificate of a stranger, so it is cut to one short line of ASCII. */
+    synchronized void countHandshake(Throwable failure, @Nullable SocketAddress from) {
+        Throwable root = Throwables.getRootCause(failure);
+        String cause = Ascii.truncate(root.getClass().getSimpleName() + ": " + root.getMessage(), 300, "...");
+        handshake =
+                " The last TLS handshake failed with " + cause.replaceAll("[^ -~]", "?") + " (" + shown(from) + ").";
+        count(Reason.HANDSHAKE, from);
+    }
+
     private synchronized void say() {
         quiet = !counts.isEmpty();
         if (!quiet) {
@@ -72,7 +84,8 @@ public final class TurnedAway {
                 ? "The limits are ulimit -n, --memory-mib and --max-connections-per-address."
                 : "This port speaks gRPC, with TLS if the node has --certs.";
         log.accept("Turned away " + all + (all == 1 ? " connection" : " connections") + " (" + each
-                + "), the last from " + shown(last) + ". " + hint);
+                + "), the last from " + shown(last) + ". " + hint + handshake);
+        handshake = "";
         counts.clear();
         inAMinute.execute(this::say);
     }

@@ -25,7 +25,9 @@ import java.util.regex.Pattern;
  * Applies changes to a policy, or refuses with a {@link DeniedException}. Expired tokens are dropped on the way. Pure.
  */
 public final class PolicyChanges {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@:/|-]{1,128}");
+    /** A subject of OpenID Connect has up to 255 ASCII characters, and may get a prefix. */
+    private static final Pattern NAME = Pattern.compile("[!-~]{1,320}");
+
     private static final int MAX_CHANGES = 1000;
     private static final int MAX_USES = 1000;
 
@@ -94,7 +96,10 @@ public final class PolicyChanges {
             case REVOKE_TOKEN -> require(tokens.remove(change.getRevokeToken()) != null, "no token has that id");
             case REVOKE_CERTIFICATE ->
                 RevocationList.revoke(
-                        policy, CertificateId.newBuilder().setSerial(change.getRevokeCertificate()).build());
+                        policy,
+                        CertificateId.newBuilder()
+                                .setSerial(change.getRevokeCertificate())
+                                .build());
             case REVOKE_ISSUED_CERTIFICATE -> {
                 require(!change.getRevokeIssuedCertificate().getIssuer().isBlank(), "the issuer is missing");
                 RevocationList.revoke(policy, change.getRevokeIssuedCertificate());
@@ -107,7 +112,7 @@ public final class PolicyChanges {
     private static String checked(String name) {
         require(
                 NAME.matcher(name).matches(),
-                "the name of a user has 1 to 128 letters, digits and characters of ._-@:/|");
+                "the name of a user has 1 to 320 printable ASCII characters, and no space");
         return name;
     }
 

@@ -59,7 +59,9 @@ public final class RevocationList {
         return bySerial.get(CertificateName.serialOf(certificate)).stream()
                 .anyMatch(revocation -> (isPresented || !revocation.getPresentedOnly())
                         && (revocation.getIssuer().isEmpty()
-                                || isSameIssuer(revocation.getIssuer(), idOf(certificate).getIssuer())));
+                                || isSameIssuer(
+                                        revocation.getIssuer(),
+                                        idOf(certificate).getIssuer())));
     }
 
     public static CertificateId idOf(X509Certificate certificate) {
@@ -69,7 +71,9 @@ public final class RevocationList {
                 .build();
     }
 
-    /** Regardless of case and spaces. Both are parsed from text, so the string types of their encodings do not count. */
+    /**
+     * Regardless of case and spaces. Both are parsed from text, so the string types of their encodings do not count.
+     */
     public static boolean isSameIssuer(String one, String other) {
         return one.equals(other) || new X500Principal(one).equals(new X500Principal(other));
     }
@@ -105,7 +109,8 @@ public final class RevocationList {
             policy.addRevocations(bare(id.getSerial()));
         }
         if (policy.getRevocationsList().stream().noneMatch(each -> isOf(each, id) && !each.getPresentedOnly())) {
-            policy.addRevocations(Revocation.newBuilder().setSerial(id.getSerial()).setIssuer(id.getIssuer()));
+            policy.addRevocations(
+                    Revocation.newBuilder().setSerial(id.getSerial()).setIssuer(id.getIssuer()));
         }
     }
 

@@ -27,7 +27,12 @@ final class Authenticator {
     private final Map<X509Certificate, Optional<CertificateName>> names =
             new MapMaker().weakKeys().makeMap();
 
-    Authenticator(String cluster, PolicyRegister register, Optional<JwtVerifier> jwt, String jwtUserPrefix, Revocations revoked) {
+    Authenticator(
+            String cluster,
+            PolicyRegister register,
+            Optional<JwtVerifier> jwt,
+            String jwtUserPrefix,
+            Revocations revoked) {
         this.revoked = revoked;
         this.cluster = cluster;
         this.register = register;

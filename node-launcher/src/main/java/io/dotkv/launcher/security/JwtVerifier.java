@@ -6,12 +6,10 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
 import com.google.rpc.Code;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -24,6 +22,7 @@ import io.dotkv.launcher.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class JwtVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(JwtVerifier.class);
     private static final int CACHED = 10_000;
+
+    /** Media types, whose beginning may be left out (RFC 7515, 4.1.9). Others, such as logout+jwt, grant no access. */
+    private static final Pattern TYPES = Pattern.compile("(?i)(application/)?(jwt|at\\+jwt|jose)");
 
     private final Path file;
     private final String issuer;
@@ -58,8 +60,11 @@ final class JwtVerifier {
         } catch (ParseException | RuntimeException e) {
             throw new IOException(file + " is not a JSON Web Key Set", e);
         }
-        processor.setJWSTypeVerifier(
-                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        processor.setJWSTypeVerifier((type, _) -> {
+            if (type != null && !TYPES.matcher(type.getType()).matches()) {
+                throw new BadJWTException("its typ is not JWT, at+jwt or JOSE");
+            }
+        });
         processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
                 audience, new JWTClaimsSet.Builder().issuer(issuer).build(), Sets.newHashSet("sub", "exp")));
         return new IssuerKeys(

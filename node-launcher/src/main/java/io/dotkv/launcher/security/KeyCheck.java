@@ -95,13 +95,25 @@ final class KeyCheck {
         }
     }
 
-    /** All keys of a scan have its prefix, and the common prefix of its bounds. */
+    /** All keys of a scan have its prefix, and the prefix that its bounds enclose. */
     void scan(ScanRequest scan) {
         ByteString prefix = scan.getPrefixBytes().concat(scan.getRawPrefix());
-        ByteString start = scan.getStartBytes().concat(scan.getRawStart());
-        int common = Arrays.mismatch(
-                start.toByteArray(), scan.getEndBytes().concat(scan.getRawEnd()).toByteArray());
-        read(common > prefix.size() ? start.substring(0, common) : prefix);
+        ByteString enclosed = enclosedPrefix(
+                scan.getStartBytes().concat(scan.getRawStart()),
+                scan.getEndBytes().concat(scan.getRawEnd()));
+        read(enclosed.size() > prefix.size() ? enclosed : prefix);
+    }
+
+    /** What all keys from start to before end begin with. From a/ to a0 that is a/, since a0 is the first key after. */
+    private static ByteString enclosedPrefix(ByteString start, ByteString end) {
+        int common = Arrays.mismatch(start.toByteArray(), end.toByteArray());
+        if (common < 0) {
+            return start;
+        }
+        boolean endsAtSuccessor = common == end.size() - 1
+                && common < start.size()
+                && Byte.toUnsignedInt(end.byteAt(common)) == Byte.toUnsignedInt(start.byteAt(common)) + 1;
+        return start.substring(0, endsAtSuccessor ? common + 1 : common);
     }
 
     void strict(Operation operation) {

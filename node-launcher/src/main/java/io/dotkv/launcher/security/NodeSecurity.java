@@ -99,7 +99,12 @@ public final class NodeSecurity implements AutoCloseable {
         AuditTrail audit = new AuditTrail(
                 Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
         AccessControl checks = new AccessControl(
-                table, new Authenticator(cluster, register, jwt, Objects.requireNonNullElse(options.jwtUserPrefix, ""), revoked), audit, () -> isOpen, userBytes);
+                table,
+                new Authenticator(
+                        cluster, register, jwt, Objects.requireNonNullElse(options.jwtUserPrefix, ""), revoked),
+                audit,
+                () -> isOpen,
+                userBytes);
         isOpen = options.isInsecure && Files.notExists(markIn(data));
         certificates = Optional.of(own);
         control = Optional.of(checks);

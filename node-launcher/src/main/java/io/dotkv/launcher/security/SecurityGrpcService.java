@@ -84,9 +84,11 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
 
     @Override
     public void getStatus(GetStatusRequest request, StreamObserver<GetStatusResponse> out) {
-        GetStatusResponse.Builder status = GetStatusResponse.newBuilder().setProtection(protection.get()).setJwtNamesAnyUser(jwtNamesAnyUser);
+        GetStatusResponse.Builder status =
+                GetStatusResponse.newBuilder().setProtection(protection.get()).setJwtNamesAnyUser(jwtNamesAnyUser);
         certificates.ifPresent(own -> status.setCertificateSerial(own.serial())
-                .addAllCertificateChain(own.chain().all().map(RevocationList::idOf).toList())
+                .addAllCertificateChain(
+                        own.chain().all().map(RevocationList::idOf).toList())
                 .setCertificateExpiresAt(Timestamps.fromSeconds(own.expiresAt().getEpochSecond())));
         register.known().ifPresent(policy -> status.setPolicyRevision(policy.revision()));
         out.onNext(status.build());

@@ -34,6 +34,7 @@ import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.bc.BcX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -118,13 +119,18 @@ public final class CertificateAuthority {
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                         .addExtension(Extension.extendedKeyUsage, false, usage)
-                        .addExtension(
-                                Extension.authorityKeyIdentifier,
-                                false,
-                                new AuthorityKeyIdentifier(
-                                        idOf(certificate.getPublicKey()).getKeyIdentifier()))
+                        .addExtension(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyId()))
                         .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names)),
                 key);
+    }
+
+    /** The one that its certificate states. Tools derive it in different ways, and verifiers compare the bytes. */
+    private byte[] keyId() throws IOException {
+        byte[] stated = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        return (stated == null
+                        ? idOf(certificate.getPublicKey())
+                        : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(stated)))
+                .getKeyIdentifier();
     }
 
     private static GeneralName host(String host) {

@@ -15,6 +15,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -45,6 +46,9 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
     /** Only suites with forward secrecy and authenticated encryption. */
     public static final List<String> SUITES = Http2SecurityUtil.CIPHERS;
 
+    /** BoringSSL, on which gRPC runs, accepts no signatures of other curves. The key of an authority may have them. */
+    private static final List<Integer> CURVE_BITS = List.of(256, 384);
+
     private static final AttributeKey<TlsFiles> SOURCE = AttributeKey.valueOf("dotkv-tls-files");
 
     public static TlsFiles read(Path folder) throws IOException {
@@ -53,6 +57,11 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
             return new TlsFiles(roots, List.of(), Optional.empty());
         }
         List<X509Certificate> chain = PemFiles.certificates(folder.resolve(CERTIFICATE));
+        if (chain.getFirst().getPublicKey() instanceof ECPublicKey curve
+                && !CURVE_BITS.contains(curve.getParams().getOrder().bitLength())) {
+            throw new IOException(folder.resolve(CERTIFICATE)
+                    + " has a key on a curve that gRPC does not offer in its handshakes; use P-256, P-384 or RSA");
+        }
         return new TlsFiles(roots, chain, Optional.of(PemFiles.key(folder.resolve(KEY), chain.getFirst())));
     }
 

@@ -31,6 +31,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class GuardedNode implements AutoCloseable {
                 folder.resolve("data"),
                 64 << 20);
         security.follow(cluster);
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .channelFactory(this::gated)
@@ -160,6 +161,6 @@ final class GuardedNode implements AutoCloseable {
         opened.forEach(Channels::close);
         server.shutdownNow();
         security.close();
-        loop.shutdownGracefully(100, 2000, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        var _ = loop.shutdownGracefully(100, 2000, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 }

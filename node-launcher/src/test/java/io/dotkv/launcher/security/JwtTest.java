@@ -24,6 +24,7 @@ import io.grpc.Channel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Date;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,9 @@ final class JwtTest {
 
     private String jwt(String type, String subject) throws Exception {
         SignedJWT jwt = new SignedJWT(
-                new JWSHeader.Builder(JWSAlgorithm.ES256).type(new JOSEObjectType(type)).build(),
+                new JWSHeader.Builder(JWSAlgorithm.ES256)
+                        .type(new JOSEObjectType(type))
+                        .build(),
                 new JWTClaimsSet.Builder()
                         .subject(subject)
                         .issuer("idp")
@@ -79,6 +82,22 @@ final class JwtTest {
             assertThat(whoAmI(node.connect("n1", jwt("JWT", "admin")))).isEqualTo("user admin");
             assertThat(node.manage("security status")).contains("a JWT can name any user, also an admin, on n1");
         }
+    }
+
+    @Test
+    void theTypesAndSubjectsOfRealIssuersAreAccepted() throws Exception {
+        try (GuardedNode node = new GuardedNode(folder, OPTIONS)) {
+            for (String subject : List.of("ann+ci@example.com", "Cg0+b/9w==", "a_b.com#EXT#@c", "s".repeat(255))) {
+                node.manage("user create " + subject);
+                assertThat(whoAmI(node.connect("n1", jwt("application/at+jwt", subject))))
+                        .isEqualTo("user " + subject);
+            }
+        }
+        JwtVerifier verifier = new JwtVerifier(folder.resolve("jwks"), "idp", "shop");
+        for (String type : List.of("at+jwt", "at+JWT", "application/jwt", "JOSE")) {
+            assertThat(verifier.subject(jwt(type, "web"), 0)).isEqualTo("web");
+        }
+        assertThatThrownBy(() -> verifier.subject(jwt("logout+jwt", "web"), 0)).hasMessageContaining("its typ");
     }
 
     @Test

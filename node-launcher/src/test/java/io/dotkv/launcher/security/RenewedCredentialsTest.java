@@ -72,7 +72,8 @@ final class RenewedCredentialsTest {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(PipelineRequest request) {
-                    answers.add(() -> out.onNext(PipelineResponse.newBuilder().setId(request.getId()).build()));
+                    answers.add(() -> out.onNext(
+                            PipelineResponse.newBuilder().setId(request.getId()).build()));
                 }
 
                 @Override
@@ -122,7 +123,8 @@ final class RenewedCredentialsTest {
     }
 
     private void assertGoesOn(CompletableFuture<Run> watch) throws Exception {
-        next(watches).onNext(WatchResponse.newBuilder()
+        next(watches)
+                .onNext(WatchResponse.newBuilder()
                         .addChanges(Change.newBuilder().setKey("a/late"))
                         .setCaughtUp(true)
                         .build());
@@ -164,9 +166,9 @@ final class RenewedCredentialsTest {
                 "--endpoint=127.0.0.1:" + node.port(),
                 "--timeout=60s");
         try (Client client = options.open()) {
-            Callable<String> caller = () -> client.repeat(
-                            SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
-                    .getCaller();
+            Callable<String> caller =
+                    () -> client.repeat(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                            .getCaller();
             assertThat(caller.call()).isEqualTo("user web");
             String second = newTokenFile();
             revoke(first);
@@ -185,8 +187,12 @@ final class RenewedCredentialsTest {
         Metadata headers = new Metadata();
         headers.put(Authenticator.HEADER, "Bearer " + token);
         Channel withToken = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-        var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(withToken).withDeadlineAfter(PATIENCE).pipeline();
-        var idle = ReplicationServiceGrpc.newBlockingV2Stub(withToken).withDeadlineAfter(PATIENCE).pipeline();
+        var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(withToken)
+                .withDeadlineAfter(PATIENCE)
+                .pipeline();
+        var idle = ReplicationServiceGrpc.newBlockingV2Stub(withToken)
+                .withDeadlineAfter(PATIENCE)
+                .pipeline();
         pipeline.write(PipelineRequest.newBuilder().setId(1).build());
         Runnable underWay = next(answers);
 

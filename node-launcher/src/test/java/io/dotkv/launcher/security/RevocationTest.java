@@ -75,7 +75,16 @@ final class RevocationTest {
     }
 
     private Policy policy() throws Exception {
-        return Policy.parseFrom(node.cluster.view().toCompletableFuture().get().agreement().orElseThrow().state().access().policy().array());
+        return Policy.parseFrom(node.cluster
+                .view()
+                .toCompletableFuture()
+                .get()
+                .agreement()
+                .orElseThrow()
+                .state()
+                .access()
+                .policy()
+                .array());
     }
 
     @Test
@@ -102,7 +111,8 @@ final class RevocationTest {
     @Test
     void theWholeChainOfANodeIsGuarded() throws Exception {
         for (String own : List.of("1000", "1000 --issuer CN=root", "2000", "--file ~/n1")) {
-            assertThat(node.run(2, "cert revoke " + own + " --certs ~/n1").err()).contains("n1 would be cut off");
+            assertThat(node.run(2, "cert revoke " + own + " --certs ~/n1").err())
+                    .contains("n1 would be cut off");
         }
         assertThatThrownBy(() -> SecurityServiceGrpc.newBlockingStub(node.connect("n1", ""))
                         .withDeadlineAfter(PATIENCE)
@@ -111,7 +121,8 @@ final class RevocationTest {
                                 .build()))
                 .hasMessageContaining("an issuer of this node");
         node.otherMembers.add("n2");
-        assertThat(node.run(2, "cert revoke 1000 --issuer CN=users --certs ~/n1").err())
+        assertThat(node.run(2, "cert revoke 1000 --issuer CN=users --certs ~/n1")
+                        .err())
                 .contains("n2 may compare serial numbers alone");
         assertThat(policy()).isEqualTo(withWeb().build());
 
@@ -124,8 +135,10 @@ final class RevocationTest {
         node.run(2, "cert revoke --certs ~/n1");
         node.run(6, "cert revoke xyz --certs ~/n1");
         node.run(6, "cert revoke 7 --issuer nonsense --certs ~/n1");
-        assertThat(node.run(2, "cert revoke --file ~/n1/ca.crt --certs ~/n1").err()).contains("is a root");
-        assertThat(node.run(0, "cert revoke 7 --issuer CN=typo --certs ~/n1").err()).contains("Compare its name");
+        assertThat(node.run(2, "cert revoke --file ~/n1/ca.crt --certs ~/n1").err())
+                .contains("is a root");
+        assertThat(node.run(0, "cert revoke 7 --issuer CN=typo --certs ~/n1").err())
+                .contains("Compare its name");
     }
 
     @ParameterizedTest
@@ -146,7 +159,8 @@ final class RevocationTest {
 
     @Test
     void aBareSerialNumberRefusesWhatIsPresentedAndNothingElse() throws Exception {
-        node.cluster.store(withWeb().addAllRevokedCertificates(List.of("1", "1001", "7")).build());
+        node.cluster.store(
+                withWeb().addAllRevokedCertificates(List.of("1", "1001", "7")).build());
         node.manage("cert revoke 7 --issuer CN=nodes");
         node.manage("cert unrevoke 7 --issuer CN=nodes");
 
@@ -223,7 +237,8 @@ final class RevocationTest {
 
     @Test
     void anExpiredCertificateThatTheChainDoesNotNeedDoesNoHarm() throws Exception {
-        TestIssuer crossSigned = TestIssuer.root("former", 1).intermediate("root", 3, root.key(), Instant.now().minusSeconds(60));
+        TestIssuer crossSigned = TestIssuer.root("former", 1)
+                .intermediate("root", 3, root.key(), Instant.now().minusSeconds(60));
         assertThat(whoAmI(web("web", nodes, 8, nodes, crossSigned))).isEqualTo("user web");
     }
 }

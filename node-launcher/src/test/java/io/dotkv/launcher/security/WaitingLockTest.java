@@ -2,7 +2,6 @@ package io.dotkv.launcher.security;
 
 import static io.dotkv.launcher.security.GuardedNode.PATIENCE;
 import static io.dotkv.launcher.security.GuardedNode.await;
-import static io.dotkv.launcher.security.GuardedNode.whoAmI;
 import static io.dotkv.launcher.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -74,7 +74,9 @@ public final class CredentialOptions {
     /** Credentials that follow their files; a usage error if those are not valid now. */
     public Credentials read() {
         String first = token();
-        refuse(certs == null && !first.isEmpty(), "a token is sent over TLS only; add --certs with the folder of ca.crt");
+        refuse(
+                certs == null && !first.isEmpty(),
+                "a token is sent over TLS only; add --certs with the folder of ca.crt");
         Path file = tokenFile;
         // A pipe can be read only once.
         Renewable<String> followed = file != null && Files.isRegularFile(file)

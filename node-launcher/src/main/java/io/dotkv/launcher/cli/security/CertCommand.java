@@ -53,7 +53,8 @@ public final class CertCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageException("missing subcommand: create-ca, create-node, create-client, join, show, revoke, unrevoke or revoked");
+        throw new UsageException(
+                "missing subcommand: create-ca, create-node, create-client, join, show, revoke, unrevoke or revoked");
     }
 
     @Command(

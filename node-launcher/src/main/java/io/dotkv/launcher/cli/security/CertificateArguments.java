@@ -38,7 +38,8 @@ final class CertificateArguments {
     @Option(
             names = "--file",
             paramLabel = "PATH",
-            description = "Take the serial number and the issuer from this certificate, or from tls.crt of this folder.")
+            description =
+                    "Take the serial number and the issuer from this certificate, or from tls.crt of this folder.")
     private @Nullable Path file;
 
     boolean isIssuerTyped() {

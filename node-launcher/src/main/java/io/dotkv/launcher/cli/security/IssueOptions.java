@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options for issuing a certificate. */
@@ -32,6 +34,12 @@ final class IssueOptions {
     @Option(names = "--days", paramLabel = "DAYS", description = "How long it is valid. Default: ${DEFAULT-VALUE}.")
     private int days = 365;
 
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "The name of the cluster. Default: the organization in the certificate of the authority.")
+    private @Nullable String cluster;
+
     static Duration validity(int days) {
         refuse(days < 1 || days > MAX_DAYS, "--days takes 1 to " + MAX_DAYS);
         return Duration.ofDays(days);
@@ -40,7 +48,11 @@ final class IssueOptions {
     /** Writes a new key with its certificate; their folder. */
     Path issue(boolean isNode, String name, List<String> hosts) throws IOException {
         CertificateAuthority authority = new CertificateAuthority(folder);
-        CertificateName subject = CertificateName.of(authority.cluster(), isNode, name);
+        refuse(
+                cluster == null && authority.cluster().isEmpty(),
+                "the authority in " + folder + " names no cluster; add --cluster NAME");
+        CertificateName subject =
+                CertificateName.of(Objects.requireNonNullElse(cluster, authority.cluster()), isNode, name);
         refuse(
                 Files.exists(out.resolve(CertificateAuthority.KEY)),
                 out + " has the key of an authority; choose another --out");

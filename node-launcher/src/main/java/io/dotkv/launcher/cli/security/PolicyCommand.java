@@ -105,9 +105,8 @@ abstract class PolicyCommand extends ConsoleCommand {
 
     private UpdatePolicyResponse send(Client client, UpdatePolicyRequest.Builder request) throws CallFailed {
         try {
-            UpdatePolicyResponse response = client.writeUntilKnown(
-                    SecurityServiceGrpc.getUpdatePolicyMethod(),
-request.build());
+            UpdatePolicyResponse response =
+                    client.writeUntilKnown(SecurityServiceGrpc.getUpdatePolicyMethod(), request.build());
             awaitSpread(client, response.getRevision());
             return response;
         } catch (CallFailed failure) {

@@ -66,7 +66,9 @@ final class RevokeCertificateCommand extends PolicyCommand {
         refuse(
                 !users.isEmpty(),
                 String.join(", ", users) + " would be cut off: their certificate or its issuer has this serial number. "
-                        + (id.getIssuer().isEmpty() ? "If you mean that of another issuer, use --file or --issuer. " : "")
+                        + (id.getIssuer().isEmpty()
+                                ? "If you mean that of another issuer, use --file or --issuer. "
+                                : "")
                         + "Renew their certificates first, or add --force");
         List<String> sharing = report.using(id.toBuilder().clearIssuer().build());
         refuse(

@@ -30,6 +30,9 @@ final class UnrevokeCertificateCommand extends PolicyCommand {
 
     @Override
     void run(Client client) throws CallFailed {
-        update(client, "The revocation is taken back.", Change.newBuilder().setUnrevokeCertificate(certificate.id(client)));
+        update(
+                client,
+                "The revocation is taken back.",
+                Change.newBuilder().setUnrevokeCertificate(certificate.id(client)));
     }
 }
