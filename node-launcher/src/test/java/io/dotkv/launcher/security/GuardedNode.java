@@ -69,7 +69,8 @@ final class GuardedNode implements AutoCloseable {
                 folder.resolve("data"),
                 64 << 20);
         security.follow(cluster);
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .channelFactory(this::gated)
