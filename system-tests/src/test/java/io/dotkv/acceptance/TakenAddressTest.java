@@ -27,7 +27,8 @@ final class TakenAddressTest {
         try (RunningNode stranger = new RunningNode("n1", cluster.node(1).port(), folder)) {
             stranger.start().awaitServing();
             Calls.put(stranger, "taken/theirs", "theirs");
-            Calls.await("both members have met the stranger", () -> hasMet(member, "n1") && hasMet(cluster.node(3), "n1"));
+            Calls.await(
+                    "both members have met the stranger", () -> hasMet(member, "n1") && hasMet(cluster.node(3), "n1"));
 
             assertThatThrownBy(() -> Calls.put(member, "taken/late", "late", "", Consistency.ALL))
                     .hasMessageStartingWith("UNAVAILABLE");
@@ -35,10 +36,14 @@ final class TakenAddressTest {
             assertThat(Calls.command(member.endpoint(), "cluster", "status"))
                     .containsPattern("n1 +down")
                     .contains("At " + stranger.endpoint() + ", the address of n1, answers node n1 of another cluster");
-            Calls.await("the member logs it", () -> member.logLines().stream()
-                    .anyMatch(line -> line.contains("answers in the place of node n1")));
-            assertThat(Calls.values(Calls.get(stranger, "taken/late", Consistency.ONE))).isEmpty();
-            assertThat(Calls.values(Calls.get(stranger, "taken/theirs", Consistency.ONE))).containsExactly("theirs");
+            Calls.await(
+                    "the member logs it",
+                    () -> member.logLines().stream()
+                            .anyMatch(line -> line.contains("answers in the place of node n1")));
+            assertThat(Calls.values(Calls.get(stranger, "taken/late", Consistency.ONE)))
+                    .isEmpty();
+            assertThat(Calls.values(Calls.get(stranger, "taken/theirs", Consistency.ONE)))
+                    .containsExactly("theirs");
         }
 
         cluster.repair();
@@ -71,7 +76,8 @@ final class TakenAddressTest {
 
             assertThatThrownBy(() -> Calls.get(member, "key", Consistency.ONE)).hasMessageStartingWith("UNAVAILABLE");
             assertThatThrownBy(() -> Calls.put(member, "key", "lost")).hasMessageStartingWith("UNAVAILABLE");
-            assertThat(Calls.values(Calls.get(stranger, "key", Consistency.ONE))).containsExactly("theirs");
+            assertThat(Calls.values(Calls.get(stranger, "key", Consistency.ONE)))
+                    .containsExactly("theirs");
 
             stranger.kill();
             storage.start();
