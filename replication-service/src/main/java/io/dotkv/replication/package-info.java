@@ -32,6 +32,7 @@
  *   {@link io.dotkv.replication.grpc.feed.FeedGrpcService}.
  * <li><b>Backups.</b> {@link io.dotkv.replication.backup.Backups}, served by
  *   {@link io.dotkv.replication.grpc.backup.BackupGrpcService}.
+ *   {@link io.dotkv.replication.grpc.backup.RestorableRows} checks rows without a cluster.
  * </ol>
  */
 @NullMarked

@@ -7,12 +7,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +20,6 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipException;
 
 /**
  * Reads the backups in a folder or a tar file. Each has a number, and is complete when it has a manifest. Any thread.
@@ -43,6 +40,20 @@ public final class BackupStore {
         /** The sum over its partitions. */
         public long sum(ToLongFunction<PartitionManifest> figure) {
             return manifest.getPartitionsList().stream().mapToLong(figure).sum();
+        }
+
+        /** A small form for lists: one entry has the sums of all partitions. */
+        public Backup summary() {
+            return new Backup(
+                    number,
+                    manifest.toBuilder()
+                            .clearPartitions()
+                            .addPartitions(PartitionManifest.newBuilder()
+                                    .setRows(sum(PartitionManifest::getRows))
+                                    .setStored(sum(PartitionManifest::getStored))
+                                    .setDeleted(sum(PartitionManifest::getDeleted))
+                                    .setSizeBytes(sum(PartitionManifest::getSizeBytes)))
+                            .build());
         }
     }
 
@@ -129,62 +140,16 @@ public final class BackupStore {
         return new Backup(number, manifest.build());
     }
 
-    /** A backup and those that it continues, the newest first. */
-    public List<Backup> chain(int wanted) throws IOException {
-        List<Backup> chain = new ArrayList<>(List.of(backup(wanted)));
-        while (!chain.getLast().manifest.getParentId().isEmpty()) {
-            Backup child = chain.getLast();
-            Backup parent = isComplete(child.number - 1) ? backup(child.number - 1) : child;
-            if (parent.number >= child.number
-                    || parent.manifest.getPartitionsCount() != child.manifest.getPartitionsCount()
-                    || !parent.manifest.getId().equals(child.manifest.getParentId())) {
-                throw new BackupException("backup " + child.number + " is incremental, and " + path
-                        + " lacks the backup that it continues.");
-            }
-            chain.add(parent);
+    /** The backup that an incremental one continues. */
+    Backup parentOf(Backup child) throws IOException {
+        Backup parent = isComplete(child.number - 1) ? backup(child.number - 1) : child;
+        if (parent.number >= child.number
+                || parent.manifest.getPartitionsCount() != child.manifest.getPartitionsCount()
+                || !parent.manifest.getId().equals(child.manifest.getParentId())) {
+            throw new BackupException(
+                    "backup " + child.number + " is incremental, and " + path + " lacks the backup that it continues.");
         }
-        return chain;
-    }
-
-    /** Compares the files of a partition with their checksums. */
-    void check(List<Backup> chain, int partition) throws IOException {
-        for (Backup backup : chain) {
-            String sha256 = file(backup.number, partitionFile(partition))
-                    .hash(Hashing.sha256())
-                    .toString();
-            if (!sha256.equals(backup.manifest.getPartitions(partition).getSha256())) {
-                throw damaged(backup.number, partitionFile(partition), "its checksum is wrong");
-            }
-        }
-    }
-
-    /** The same, and reads the rows as a restore does. Returns their number. */
-    public long verify(List<Backup> chain, int partition) throws IOException {
-        check(chain, partition);
-        long count = 0;
-        try (BackupCursor rows = rows(chain, partition)) {
-            while (rows.next() != null) {
-                count++;
-            }
-        } catch (InvalidProtocolBufferException | ZipException | EOFException e) {
-            throw damaged(
-                    chain.getFirst().number,
-                    partitionFile(partition),
-                    "it, or a file that it continues, cannot be decoded (" + e.getMessage() + ")");
-        }
-        if (count != chain.getFirst().manifest.getPartitions(partition).getRows()) {
-            throw damaged(chain.getFirst().number, partitionFile(partition), "it has a wrong number of rows");
-        }
-        return count;
-    }
-
-    /** The rows of a partition at the newest backup of a chain; none for an empty chain. */
-    BackupCursor rows(List<Backup> chain, int partition) throws IOException {
-        List<ByteSource> sources = new ArrayList<>();
-        for (Backup backup : chain) {
-            sources.add(file(backup.number, partitionFile(partition)));
-        }
-        return new BackupCursor(sources);
+        return parent;
     }
 
     private String text(int number, String name) throws IOException {
@@ -195,11 +160,11 @@ public final class BackupStore {
         return file.asCharSource(StandardCharsets.UTF_8).read();
     }
 
-    private ByteSource file(int number, String name) throws BackupException {
+    ByteSource file(int number, String name) throws BackupException {
         return files.apply(nameOf(number, name)).orElseThrow(() -> damaged(number, name, "it is missing"));
     }
 
-    private BackupException damaged(int number, String name, String why) {
+    BackupException damaged(int number, String name, String why) {
         return new BackupException(nameOf(number, name) + " in " + path + " is damaged: " + why
                 + ". Use another copy, or create a full backup.");
     }

@@ -102,8 +102,8 @@ public final class BackupWriter {
             manifest = begin(store, number, folder, source);
         }
         requireSameCluster(manifest.getSource(), source);
-        List<BackupStore.Backup> parents = manifest.getParentId().isEmpty() ? List.of() : store.chain(number - 1);
-        SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), store, parents);
+        BackupChain parents = manifest.getParentId().isEmpty() ? null : BackupChain.of(store, number - 1);
+        SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
         manifest.addAllPartitions(calls.forEach(
                 source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
         String json = json(manifest.setFinished(Timestamps.now()));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Copies snapshots of partitions into the files of one backup. Any thread. */
 final class SnapshotWriter {
@@ -28,23 +29,20 @@ final class SnapshotWriter {
 
     private final BackupClient calls;
     private final String clusterId;
-    private final BackupStore store;
-    private final List<BackupStore.Backup> parents;
+    private final @Nullable BackupChain parents;
 
-    /** @param parents the chain that the backup continues; empty for a full backup */
-    SnapshotWriter(BackupClient calls, String clusterId, BackupStore store, List<BackupStore.Backup> parents) {
+    /** @param parents the chain that the backup continues; null for a full backup */
+    SnapshotWriter(BackupClient calls, String clusterId, @Nullable BackupChain parents) {
         this.calls = calls;
         this.clusterId = clusterId;
-        this.store = store;
         this.parents = parents;
     }
 
     PartitionManifest write(int partition, Path path) throws CallFailed, IOException {
-        store.check(parents, partition);
         ReadSnapshotRequest.Builder request =
                 ReadSnapshotRequest.newBuilder().setClusterId(clusterId).setPartition(partition);
-        if (!parents.isEmpty()) {
-            request.setSince(parents.getFirst()
+        if (parents != null) {
+            request.setSince(parents.newest()
                     .manifest()
                     .getPartitions(partition)
                     .getSnapshot()
@@ -63,7 +61,8 @@ final class SnapshotWriter {
     /** Empty if an abridged row cannot be completed from the previous backup. */
     private Optional<PartitionManifest> copy(Client client, Endpoint endpoint, ReadSnapshotRequest request, Path path)
             throws CallFailed, IOException {
-        try (BackupCursor previous = store.rows(parents, request.getPartition());
+        try (BackupCursor previous =
+                        parents == null ? new BackupCursor(List.of()) : parents.rows(request.getPartition());
                 PendingFile file = new PendingFile(path);
                 HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), file.out());
                 GZIPOutputStream gzip = new GZIPOutputStream(hashed, BUFFER_BYTES)) {

@@ -61,6 +61,8 @@ class BackupStoreTest {
         "ffffffff0f,64 MiB",
         "050a,cannot be decoded",
         "0107,cannot be decoded",
+        "060a01610a0162,two keys",
+        "050a01611200,not valid",
         "030a0162030a0161,do not ascend"
     })
     void badRowsAreRefusedBeforeAnyCall(String hex, String why) throws IOException {

@@ -10,6 +10,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.protobuf.util.JsonFormat;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.launcher.backup.BackupChain;
 import io.dotkv.launcher.backup.BackupStore;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupRow;
@@ -84,10 +85,10 @@ final class BackupInputs {
                 name -> Optional.ofNullable(name.endsWith(".gz") ? partition : files.get(name));
         BackupStore store =
                 (BackupStore) object("launcher.backup.BackupStore", Path.of("backups"), files.keySet().stream(), find);
-        List<BackupStore.Backup> chain = store.chain(0);
-        int partitions = chain.getFirst().manifest().getPartitionsCount();
+        BackupChain chain = BackupChain.of(store, 0);
+        int partitions = chain.newest().manifest().getPartitionsCount();
         if (partitions > 0) {
-            store.verify(chain, partitions - 1);
+            chain.verify(partitions - 1, _ -> true);
         }
     }
 
@@ -99,7 +100,7 @@ final class BackupInputs {
         System.arraycopy(Bytes.utf8(String.format(Locale.ROOT, "%06o\0", sum)).array(), 0, tar, TAR_CHECKSUM_AT, 7);
         Path file = Files.write(Files.createTempFile("backup", ".tar"), tar);
         try {
-            BackupStore.open(file).chain(0);
+            BackupChain.of(BackupStore.open(file), 0);
         } finally {
             Files.delete(file);
         }

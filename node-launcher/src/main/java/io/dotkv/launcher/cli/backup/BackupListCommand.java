@@ -38,7 +38,7 @@ final class BackupListCommand extends ConsoleCommand {
         for (int number : store.numbers()) {
             try {
                 if (store.isComplete(number)) {
-                    backups.add(store.backup(number));
+                    backups.add(store.backup(number).summary());
                 } else {
                     console.say("backup " + number + " is incomplete.");
                 }

@@ -1,12 +1,11 @@
 package io.dotkv.launcher.cli.backup;
 
-import io.dotkv.launcher.backup.BackupStore;
+import io.dotkv.launcher.backup.BackupChain;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.option.OutputOption;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -14,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "verify",
         description = {
-            "Checks a backup and those that it continues: all checksums, and the order and number of the rows.",
+            "Checks a backup and those that it continues: all checksums, the order and number of the rows, and that a node takes each row.",
             "It needs no cluster. --output raw prints the numbers of the checked backups."
         },
         exitCodeList = {
@@ -36,17 +35,16 @@ final class BackupVerifyCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
-        BackupStore store = selected.open(console);
-        List<BackupStore.Backup> chain = store.chain(selected.number());
-        int partitions = chain.getFirst().manifest().getPartitionsCount();
+        BackupChain chain = BackupChain.of(selected.open(console), selected.number());
+        int partitions = chain.newest().manifest().getPartitionsCount();
         try (BackupProgress progress = new BackupProgress(console)) {
             for (int partition = 0; partition < partitions; partition++) {
                 progress.partitions(partition, partitions);
-                progress.rows(store.verify(chain, partition));
+                progress.rows(chain.verify(partition, _ -> true).rows());
             }
         }
-        BackupTable.print(console, output.form(), chain.reversed());
-        console.say("backup " + chain.getFirst().number() + " is intact.");
+        BackupTable.print(console, output.form(), chain.summaries().reversed());
+        console.say("backup " + chain.newest().number() + " is intact.");
         return ExitCode.OK;
     }
 }

@@ -1,8 +1,8 @@
 package io.dotkv.launcher.cli.backup;
 
+import io.dotkv.launcher.backup.BackupChain;
 import io.dotkv.launcher.backup.BackupClient;
 import io.dotkv.launcher.backup.BackupRestorer;
-import io.dotkv.launcher.backup.BackupStore;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
@@ -19,7 +19,6 @@ import io.dotkv.proto.backup.v1.RestoreMode;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.proto.backup.v1.RestoreSpec;
 import java.io.IOException;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -97,16 +96,15 @@ public final class RestoreCommand extends ConsoleCommand {
     @Override
     public Integer call() throws CallFailed, IOException {
         UsageException.refuse(sequenceGap < 0, "--sequence-gap is 0 or more, not " + sequenceGap);
-        BackupStore store = selected.open(console);
-        List<BackupStore.Backup> chain = store.chain(selected.number());
-        BackupManifest manifest = chain.getFirst().manifest();
+        BackupChain chain = BackupChain.of(selected.open(console), selected.number());
+        BackupManifest manifest = chain.newest().manifest();
         RestoreRowsResponse total;
         try (BackupProgress progress = new BackupProgress(console);
                 BackupClient calls = transfer.open(progress)) {
-            BackupRestorer restorer = new BackupRestorer(calls, store, chain, spec(manifest));
+            BackupRestorer restorer = new BackupRestorer(calls, chain, spec(manifest));
             String clusterId = restorer.begin();
-            console.say("restoring backup " + chain.getFirst().number() + " of "
-                    + DisplayText.time(manifest.getStarted()) + ".");
+            console.say("restoring backup " + chain.newest().number() + " of " + DisplayText.time(manifest.getStarted())
+                    + ".");
             if (!clusterId.equals(manifest.getSource().getClusterId())) {
                 warn();
             }

@@ -3,9 +3,7 @@ package io.dotkv.replication.grpc.backup;
 import com.google.protobuf.Timestamp;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
@@ -119,12 +117,11 @@ final class BackupCodec {
             }
             List<KeyedRow> rows = new ArrayList<>();
             for (BackupRow message : messages) {
-                Key key = new Key(AlgebraCodec.decode(message.getKey()));
-                if (message.getAbridged()
-                        || (!rows.isEmpty() && rows.getLast().key().compareTo(key) >= 0)) {
-                    throw new MalformedException("its rows are abridged, or do not ascend by key");
+                KeyedRow row = RestorableRows.decode(message);
+                if (!rows.isEmpty() && rows.getLast().key().compareTo(row.key()) >= 0) {
+                    throw new MalformedException("its rows do not ascend by key");
                 }
-                rows.add(new KeyedRow(key, new Row(AlgebraCodec.decodeLeaves(message.getLeavesList()), DotSet.EMPTY)));
+                rows.add(row);
             }
             return rows;
         } catch (MalformedException | IllegalArgumentException e) {
