@@ -1,8 +1,8 @@
 package io.dotkv.storage.engine;
 
 /**
- * A part of the stored data has a wrong checksum. Nothing can be said about what was there; the rest of the engine may
- * be intact, and writing may go on.
+ * A part of the stored data has a wrong checksum, or the disk cannot read it. Nothing can be said about what was there;
+ * the rest of the engine may be intact, and writing may go on.
  */
 public final class DamagedDataException extends EngineException {
     private static final long serialVersionUID = 1;

@@ -13,6 +13,7 @@ import io.dotkv.storage.Refusal;
 import io.dotkv.storage.Requests;
 import io.dotkv.storage.StampedWrite;
 import io.dotkv.storage.WriteId;
+import io.dotkv.storage.engine.DamagedDataException;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -73,7 +74,13 @@ final class MutateTask implements Task {
                 return refused(refusal);
             }
             WriteId name = WriteId.of(request.requestId(), request.key());
-            List<Dot> known = replica.repeatable(name, request.key());
+            List<Dot> known;
+            try {
+                known = replica.repeatable(name, request.key());
+            } catch (DamagedDataException e) {
+                // Nothing is staged yet, so another replica can take the write.
+                return refused(state.damaged(e));
+            }
             if (known.isEmpty()
                     && request.mutation() instanceof Mutation.Replace<DotSet> put
                     && !replica.meets(request.key(), put, shard.clock().wallMillis())) {

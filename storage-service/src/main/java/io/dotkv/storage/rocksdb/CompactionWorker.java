@@ -79,6 +79,7 @@ final class CompactionWorker {
             }
             db.compactRange(db.getDefaultColumnFamily(), from, to, options);
         } catch (RocksDBException e) {
+            var _ = mark.noted(RocksFailures.of("cannot compact", e));
             LOG.debug("The space of deleted data comes back later: {}", e.getMessage());
         } finally {
             use.leave();

@@ -19,7 +19,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -56,7 +55,9 @@ final class RocksRebuild {
         if (Files.exists(directory)) {
             LOG.warn("Some files in {} are corrupt; rebuilding.", directory);
             delete(rebuilt);
-            copy();
+            try (RocksDB from = RocksDB.openReadOnly(options, directory.toString())) {
+                copyFrom(from);
+            }
             Path aside = aside();
             syncParent();
             Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);
@@ -81,9 +82,9 @@ final class RocksRebuild {
         DamageMark.sync(directory.toAbsolutePath().resolveSibling(""), StandardOpenOption.READ);
     }
 
-    private void copy() throws RocksDBException {
-        try (RocksDB from = RocksDB.openReadOnly(options, directory.toString());
-                RocksDB to = RocksDB.open(options, rebuilt.toString());
+    /** Fills the new folder. */
+    void copyFrom(RocksDB from) throws RocksDBException {
+        try (RocksDB to = RocksDB.open(options, rebuilt.toString());
                 FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
             for (int number = 0; number < PartitionId.MAX_PARTITIONS; number++) {
                 copyPartition(from, to, number);
@@ -113,7 +114,7 @@ final class RocksRebuild {
 
     private static void leaveOut(RocksDBException damage, RocksDB to, byte[] start, byte[] end)
             throws RocksDBException {
-        if (RocksFailures.codeOf(damage) != Status.Code.Corruption) {
+        if (!RocksFailures.isDamage(damage)) {
             throw damage;
         }
         to.deleteRange(start, end);
