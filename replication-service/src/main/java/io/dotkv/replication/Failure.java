@@ -29,6 +29,8 @@ public record Failure(Reason reason, String message) {
         LEASE_NOT_FOUND,
         /** The history of the key is not kept, or not for so long. */
         NO_HISTORY,
+        /** The consumer group belongs to another user. */
+        FOREIGN_GROUP,
         /** The key holds data of a type that this version does not know. */
         UNKNOWN_TYPE,
         /** No cluster has formed yet. */

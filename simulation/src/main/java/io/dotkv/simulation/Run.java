@@ -57,7 +57,7 @@ public final class Run {
 
     private FeedConsumer consumer(FeedFilter.Mode mode) {
         return new FeedConsumer(
-                clientPorts(), mode, shape.storage().replicas().history().partitionBytes() > 0);
+                clientPorts(), mode, shape.storage().replicas().history().partitionBytes() > 0, shape.replicas());
     }
 
     private ClientPorts clientPorts() {

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.launcher.security.GroupUsers;
 import io.dotkv.cluster.Addresses;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.ClusterSettings;
@@ -322,7 +323,7 @@ final class Layers {
         services.add(new StrictGrpcService(local.strict(), ports.clock(), rpcs));
         services.add(new LockGrpcService(local.strict(), ports.clock(), rpcs));
         services.add(new BackupGrpcService(local.backups(), ports.clock(), rpcs));
-        services.add(new FeedGrpcService(local.feeds(), ports.clock(), ports.scheduler(), rpcs));
+        services.add(new FeedGrpcService(local.feeds(), ports.clock(), ports.scheduler(), rpcs, GroupUsers::of));
     }
 
     private Cluster attach() {

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.posix;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * The environment and the open files that this program got from its caller. The start script tells what Java cannot
  * know: which files were open before Java opened its own, and the caller's {@code LC_ALL}, which the script changes.
  */
-final class Inheritance {
+public final class Inheritance {
     private static final String FILES = "dotkv.caller.files";
     private static final String LOCALE = "dotkv.caller.locale";
 
@@ -31,6 +32,16 @@ final class Inheritance {
         return Stream.concat(
                         callers.filter(each -> !each.isEmpty() && !each.startsWith(name)), Stream.of(bytes(variable)))
                 .toList();
+    }
+
+    /** Gives a program that Java starts the caller's {@code LC_ALL}. */
+    public static void restoreLocale(Map<String, String> environment) {
+        String locale = System.getProperty(LOCALE);
+        if (locale != null && locale.isEmpty()) {
+            environment.remove("LC_ALL");
+        } else if (locale != null) {
+            environment.put("LC_ALL", locale.substring(locale.indexOf('=') + 1));
+        }
     }
 
     /** Linux shows the bytes, which need not be text. */

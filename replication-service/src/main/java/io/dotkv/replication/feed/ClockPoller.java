@@ -48,12 +48,22 @@ final class ClockPoller {
     private final List<Runnable> waiting = new ArrayList<>();
     private Map<PartitionId, Source> earlier = Map.of();
     private long changes;
+    private long wantedNanos;
     private long plannedNanos;
     private long comparedNanos;
     private boolean isTicking;
 
-    /** The replica that serves a partition, and its clock a moment ago. */
-    record Source(ReplicaClient replica, DotSet clock) {}
+    /** The replica that serves a partition, and its clock a moment after it was asked. */
+    record Source(ReplicaClient replica, DotSet clock, long askedNanos) {
+        boolean isLike(@Nullable Source other) {
+            return other != null && replica.equals(other.replica) && clock.equals(other.clock);
+        }
+
+        /** Whether the clock has all that the replica had at that time. */
+        boolean isAfter(long nanos) {
+            return askedNanos - nanos > 0;
+        }
+    }
 
     private record Avoided(PartitionId partition, NodeId node) {}
 
@@ -84,6 +94,7 @@ final class ClockPoller {
 
     void want(Collection<PartitionId> partitions) {
         wanted.addAll(partitions);
+        wantedNanos = port.clock().monotonicNanos();
         plan();
         if (!isTicking) {
             tick();
@@ -110,11 +121,12 @@ final class ClockPoller {
         if (!isTicking || port.clock().monotonicNanos() - comparedNanos >= PLAN_NANOS) {
             closeGaps();
         }
+        long askedNanos = port.clock().monotonicNanos();
         plan.forEach((replica, partitions) -> {
             if (resting.add(replica)) {
                 ReplicaClient.onEnd(
                         replica.storage().clocks(partitions),
-                        outcome -> scheduler.execute(() -> polled(replica, partitions, outcome)));
+                        outcome -> scheduler.execute(() -> polled(replica, partitions, askedNanos, outcome)));
             }
         });
         if (isTicking) {
@@ -161,7 +173,7 @@ final class ClockPoller {
         wake();
     }
 
-    private void polled(ReplicaClient replica, Set<PartitionId> asked, Outcome<List<PartitionClock>> outcome) {
+    private void polled(ReplicaClient replica, Set<PartitionId> asked, long askedNanos, Outcome<List<PartitionClock>> outcome) {
         scheduler.schedule(() -> resting.remove(replica), replica.isOwn() ? 0 : REMOTE_NANOS);
         Set<PartitionId> unanswered =
                 new LinkedHashSet<>(Sets.intersection(asked, plan.getOrDefault(replica, Set.of())));
@@ -169,8 +181,10 @@ final class ClockPoller {
         if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
             for (PartitionClock clock : clocks) {
                 if (clock.voting() && unanswered.remove(clock.partition())) {
-                    Source source = new Source(replica, clock.clock());
-                    isChanged |= !source.equals(sources.put(clock.partition(), source));
+                    Source source = new Source(replica, clock.clock(), askedNanos);
+                    Source before = sources.put(clock.partition(), source);
+                    // A new watch waits for a clock from after its start.
+                    isChanged |= before == null || !before.isLike(source) || !before.isAfter(wantedNanos);
                 }
             }
         }

@@ -1,141 +1,126 @@
 package io.dotkv.replication.feed;
 
-import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.paxos.Chosen;
 import io.dotkv.replication.paxos.Result;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.strict.StrictKeys;
-import io.dotkv.storage.feed.FeedPosition;
-import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Transaction;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
-/**
- * Named positions of consumers. A consumer group is a group of strict keys: its filter, its committed positions, and a
- * key with a time to live for each member. The members take the partitions in turn, in the order of their names.
- *
- * <p>Any thread.
- */
+/** Reads and changes the stored state of each {@link ConsumerGroup}. Any thread. */
 public final class ConsumerGroups {
-    private static final long MEMBER_MILLIS = 10_000;
-    private static final Bytes FILTER = Bytes.utf8("filter");
-    private static final Bytes POSITIONS = Bytes.utf8("positions");
-    private static final Bytes MEMBER = Bytes.utf8("member ");
-
     private final StrictKeys keys;
     private final Supplier<TokenCodec> tokens;
+    private final Clock clock;
 
-    /** A member is the one with this rank of so many. */
-    record Share(int rank, int members, Map<PartitionId, FeedPosition> committed) {
-        Set<PartitionId> of(List<PartitionId> all) {
-            return IntStream.range(0, all.size())
-                    .filter(index -> index % members == rank)
-                    .mapToObj(all::get)
-                    .collect(Collectors.toCollection(LinkedHashSet::new));
+    /** A consumer that wants to be a member, with the hash of its filter and the partitions that it has keys in. */
+    record Candidate(Watch.InGroup group, String name, long filter, List<PartitionId> partitions) {
+        Key row() {
+            return KeySpace.CONSUMERS.row(group.name());
         }
     }
 
-    ConsumerGroups(StrictKeys keys, Supplier<TokenCodec> tokens) {
+    ConsumerGroups(StrictKeys keys, Supplier<TokenCodec> tokens, Clock clock) {
         this.keys = keys;
         this.tokens = tokens;
+        this.clock = clock;
     }
 
-    /** Makes a consumer a member for some seconds. The first one creates the group. */
-    CompletionStage<Result<Share>> join(Bytes name, String member, long filter, long deadlineNanos) {
-        Key row = KeySpace.CONSUMERS.row(name);
-        Bytes hash = Bytes.wrap(Longs.toByteArray(filter));
-        Bytes own = MEMBER.concat(Bytes.utf8(member));
-        Transaction join = Transaction.of(
-                new Transaction.Put(own, Bytes.EMPTY, MEMBER_MILLIS), new Transaction.HasValue(FILTER, hash));
-        return Result.then(keys.write(row, join, deadlineNanos), chosen -> {
-            Group group = chosen.group();
-            if (group.entry(FILTER).isEmpty()) {
-                Transaction create =
-                        Transaction.of(new Transaction.Put(FILTER, hash, 0), new Transaction.HasVersion(FILTER, 0));
-                return Result.then(
-                        keys.write(row, create, deadlineNanos), created -> join(name, member, filter, deadlineNanos));
-            } else if (group.entry(own).isEmpty()) {
-                return refused("The consumer group watches other keys or in another mode, or has too many members.");
-            }
-            List<Bytes> members = group.entries().keySet().stream()
-                    .filter(key -> key.startsWith(MEMBER))
-                    .toList();
-            return Result.done(new Share(members.indexOf(own), members.size(), committed(group)));
+    /** Makes a consumer a member for some seconds. The first one creates the group. Returns the group with it. */
+    CompletionStage<Result<ConsumerGroup>> join(Candidate who, long deadlineNanos) {
+        return Result.then(
+                keys.read(who.row(), deadlineNanos), read -> join(who, new ConsumerGroup(read.group()), deadlineNanos));
+    }
+
+    /** The same, if an earlier state of the group is known. */
+    CompletionStage<Result<ConsumerGroup>> join(Candidate who, ConsumerGroup known, long deadlineNanos) {
+        if (!known.exists()) {
+            Transaction create = ConsumerGroup.create(who.filter, who.group.user(), who.partitions, clock.wallMillis());
+            return change(who, create, deadlineNanos, created -> join(who, created, deadlineNanos));
+        } else if (!known.admits(who.group.user())) {
+            return denied();
+        } else if (known.filter() != who.filter) {
+            return refused("The consumer group watches other keys or in another mode.");
+        }
+        return change(who, known.join(who.name), deadlineNanos, Result::done);
+    }
+
+    private CompletionStage<Result<ConsumerGroup>> change(
+            Candidate who,
+            Transaction transaction,
+            long deadlineNanos,
+            Function<ConsumerGroup, CompletionStage<Result<ConsumerGroup>>> applied) {
+        return Result.then(keys.write(who.row(), transaction, deadlineNanos), written -> {
+            ConsumerGroup group = new ConsumerGroup(written.group());
+            return switch (written.receipt().orElseThrow().status()) {
+                case APPLIED -> applied.apply(group);
+                case CONDITION_FAILED -> join(who, group, deadlineNanos);
+                case OUT_OF_BOUNDS, NOT_A_NUMBER, GROUP_FULL -> refused("The consumer group has too many members.");
+            };
         });
     }
 
-    CompletionStage<Result<Chosen>> leave(Bytes name, String member, long deadlineNanos) {
-        return keys.write(
-                KeySpace.CONSUMERS.row(name),
-                Transaction.of(new Transaction.Delete(MEMBER.concat(Bytes.utf8(member)))),
-                deadlineNanos);
+    CompletionStage<Result<Chosen>> leave(Candidate who, long deadlineNanos) {
+        return keys.write(who.row(), ConsumerGroup.leave(who.name), deadlineNanos);
     }
 
-    /** Stores the positions of a member's token. Those of other partitions stay. */
-    public CompletionStage<Result<Chosen>> commit(Bytes name, String token, long deadlineNanos) {
-        Key row = KeySpace.CONSUMERS.row(name);
-        return Result.then(keys.read(row, deadlineNanos), read -> commit(row, read.group(), token, deadlineNanos));
+    /** Stores the positions of a member's token, except where a later token of the group was committed. */
+    public CompletionStage<Result<Chosen>> commit(Bytes name, GroupUser user, String token, long deadlineNanos) {
+        return Result.then(
+                keys.read(KeySpace.CONSUMERS.row(name), deadlineNanos),
+                read -> commit(name, user, token, read, deadlineNanos));
     }
 
-    private CompletionStage<Result<Chosen>> commit(Key row, Group group, String token, long deadlineNanos) {
-        Optional<Group.Entry> filter = group.entry(FILTER);
-        if (filter.isEmpty()) {
+    private CompletionStage<Result<Chosen>> commit(
+            Bytes name, GroupUser user, String text, Chosen known, long deadlineNanos) {
+        ConsumerGroup group = new ConsumerGroup(known.group());
+        if (!group.exists()) {
             return refused("There is no consumer group of this name. A watch with the name creates it.");
+        } else if (!group.admits(user)) {
+            return denied();
         }
-        SortedMap<PartitionId, FeedPosition> positions = committed(group);
+        Optional<Transaction> store;
         try {
-            positions.putAll(tokens.get()
-                    .feed(token, Longs.fromByteArray(filter.get().value().array())));
+            TokenCodec.FeedToken token = tokens.get().feed(text, group.filter());
+            store = group.commit(token.positions(), Generation.decode(token.generation(), name));
         } catch (TokenCodec.RefusedException e) {
             return Result.refused(e.failure("The commit"));
+        } catch (MalformedException e) {
+            return refused("The token or the consumer group is of a newer version. Commit through a newer node.");
         }
-        Transaction store = Transaction.of(
-                new Transaction.Put(POSITIONS, FeedPosition.encode(positions), 0),
-                new Transaction.HasVersion(FILTER, filter.get().version()),
-                new Transaction.HasVersion(
-                        POSITIONS,
-                        group.entry(POSITIONS).map(Group.Entry::version).orElse(0L)));
+        if (store.isEmpty()) {
+            return Result.done(known);
+        }
         return Result.then(
-                keys.write(row, store, deadlineNanos),
+                keys.write(KeySpace.CONSUMERS.row(name), store.get(), deadlineNanos),
                 written -> switch (written.receipt().orElseThrow().status()) {
                     case APPLIED -> Result.done(written);
-                    case CONDITION_FAILED -> commit(row, written.group(), token, deadlineNanos);
+                    case CONDITION_FAILED -> commit(name, user, text, written, deadlineNanos);
                     case OUT_OF_BOUNDS, NOT_A_NUMBER, GROUP_FULL ->
                         refused("The positions are too large for a consumer group.");
                 });
     }
 
-    /** Forgets the filter and the positions. A member that is still there creates the group again. */
+    /** Forgets the filter, the owner and the positions. A member that is still there creates the group again. */
     public CompletionStage<Result<Chosen>> delete(Bytes name, long deadlineNanos) {
-        Transaction delete =
-                new Transaction(List.of(), List.of(new Transaction.Delete(FILTER), new Transaction.Delete(POSITIONS)));
-        return keys.write(KeySpace.CONSUMERS.row(name), delete, deadlineNanos);
+        return keys.write(KeySpace.CONSUMERS.row(name), ConsumerGroup.DELETE, deadlineNanos);
     }
 
-    private static SortedMap<PartitionId, FeedPosition> committed(Group group) {
-        try {
-            return FeedPosition.decode(
-                    group.entry(POSITIONS).map(Group.Entry::value).orElse(Bytes.EMPTY));
-        } catch (MalformedException e) {
-            // Of a newer version. To begin again loses nothing.
-            return new TreeMap<>();
-        }
+    private static <T> CompletionStage<Result<T>> denied() {
+        return Result.refused(new Failure(
+                Failure.Reason.FOREIGN_GROUP,
+                "The consumer group belongs to another user. Choose another name, or get the role write for its name."));
     }
 
     private static <T> CompletionStage<Result<T>> refused(String why) {

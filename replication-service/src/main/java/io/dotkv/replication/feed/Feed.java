@@ -1,5 +1,8 @@
 package io.dotkv.replication.feed;
 
+import io.dotkv.replication.route.TokenCodec;
+import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
@@ -42,7 +45,6 @@ import java.util.function.Predicate;
  */
 public final class Feed implements AutoCloseable {
     private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MEMBER_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int PARTITIONS_AT_ONCE = 64;
@@ -53,12 +55,11 @@ public final class Feed implements AutoCloseable {
     private final Watch watch;
     private final List<PartitionId> partitions;
     private final FeedProgress progress;
-    private final String member;
+    private final @Nullable GroupMember member;
+    private final long beganNanos;
     private final AtomicBoolean closed = new AtomicBoolean();
     private CompletableFuture<Result<FeedBatch>> answer = new CompletableFuture<>();
     private long heartbeatNanos;
-    private long memberNanos;
-    private boolean isMember;
     private boolean wasCaughtUp;
     private int unavailable;
     private long heartbeats;
@@ -67,11 +68,23 @@ public final class Feed implements AutoCloseable {
         this.feeds = feeds;
         this.watch = watch;
         this.partitions = partitions;
-        this.progress = new FeedProgress(watch.filter(), feeds.poller::source);
-        this.member = feeds.keys.newName();
-        this.memberNanos = nowNanos();
-        this.heartbeatNanos = memberNanos + HEARTBEAT_NANOS;
-        progress.follow(watch.start() instanceof Watch.InGroup ? Set.of() : new LinkedHashSet<>(partitions), start);
+        this.progress = new FeedProgress(watch.filter(), this::source);
+        this.member = watch.start() instanceof Watch.InGroup group
+                ? new GroupMember(
+                        feeds,
+                        new ConsumerGroups.Candidate(group, feeds.keys.newName(), watch.hash(), partitions),
+                        progress)
+                : null;
+        this.beganNanos = nowNanos();
+        this.heartbeatNanos = beganNanos + HEARTBEAT_NANOS;
+        progress.follow(member != null ? Set.of() : new LinkedHashSet<>(partitions), start);
+        feeds.scheduler.execute(() -> feeds.poller.want(partitions));
+    }
+
+    /** A clock that was polled for another watch can lack writes from before this one. */
+    private ClockPoller.@Nullable Source source(PartitionId partition) {
+        ClockPoller.Source source = feeds.poller.source(partition);
+        return source != null && source.isAfter(beganNanos) ? source : null;
     }
 
     /** The next changes, or a heartbeat after a second or two. After a failure the feed is to be closed. */
@@ -87,8 +100,9 @@ public final class Feed implements AutoCloseable {
             fail(new Failure(
                     Failure.Reason.STOPPING,
                     "This node is stopping. Continue the watch at another node, with the last token."));
-        } else if (watch.start() instanceof Watch.InGroup(Bytes name) && nowNanos() - memberNanos >= 0) {
-            renewMembership(name);
+        } else if (member != null && member.isDue()) {
+            var _ = member.renew()
+                    .thenAccept(ending -> ending.ifPresentOrElse(this::fail, () -> feeds.scheduler.execute(this::step)));
         } else {
             long seen = feeds.poller.changes();
             List<FeedProgress.Behind> behind = progress.behind();
@@ -103,27 +117,11 @@ public final class Feed implements AutoCloseable {
     }
 
     private boolean isTokenDue() {
-        return nowNanos() - heartbeatNanos >= 0 || (!wasCaughtUp && progress.isCaughtUp());
+        return nowNanos() - heartbeatNanos >= 0 || (!wasCaughtUp && hasBegun() && progress.isCaughtUp());
     }
 
-    /** A member that cannot renew keeps its partitions. Two members then deliver them, which loses nothing. */
-    private void renewMembership(Bytes name) {
-        var _ = feeds.groups()
-                .join(name, member, watch.hash(), nowNanos() + CALL_NANOS)
-                .thenAccept(result -> {
-                    memberNanos = nowNanos() + MEMBER_NANOS;
-                    if (result instanceof Result.Done<ConsumerGroups.Share>(ConsumerGroups.Share share)) {
-                        isMember = true;
-                        progress.follow(
-                                share.of(partitions),
-                                partition ->
-                                        Optional.of(share.committed().getOrDefault(partition, FeedPosition.BEGINNING)));
-                    } else if (!isMember && result instanceof Result.Failed<?> failed) {
-                        fail(failed.failure());
-                        return;
-                    }
-                    feeds.scheduler.execute(this::step);
-                });
+    private boolean hasBegun() {
+        return member == null || member.hasJoined();
     }
 
     private void fetch(List<FeedProgress.Behind> behind) {
@@ -164,7 +162,8 @@ public final class Feed implements AutoCloseable {
                 progress.advance(
                         from,
                         isSettled ? page : new FeedPage(page.partition(), false, List.of(), from.position()),
-                        feeds.topology().hasMajority(page.partition()));
+                        feeds.topology().hasMajority(page.partition()),
+ feeds.port.clock().wallMillis());
                 boolean isResync = page.isResync() || mayRepeatSnapshot(from.position());
                 if (isSettled && (isResync || !page.changes().isEmpty())) {
                     told.add(new FeedPage(page.partition(), isResync, page.changes(), page.position()));
@@ -209,24 +208,37 @@ public final class Feed implements AutoCloseable {
     }
 
     private void deliver(List<FeedPage> pages, Map<Key, Group> groups) {
-        int behind = progress.behind().size();
-        Optional<String> token = Optional.empty();
+        Set<PartitionId> behind = new TreeSet<>();
+        progress.behind().forEach(each -> behind.add(each.partition()));
+        behind.addAll(progress.stalled());
         // An older token does not know of the snapshot that begins here.
-        if (isTokenDue() || heartbeats == 0 || pages.stream().anyMatch(FeedPage::isResync)) {
-            Topology topology = feeds.topology();
-            Predicate<PartitionId> isAvailable =
-                    partition -> feeds.poller.source(partition) != null && topology.hasMajority(partition);
-            heartbeatNanos = nowNanos() + HEARTBEAT_NANOS;
-            wasCaughtUp = progress.isCaughtUp();
-            if (++heartbeats % HEARTBEATS_TO_ASK == 0) {
-                progress.askAgain();
-            }
-            unavailable = (int)
-                    progress.partitions().stream().filter(isAvailable.negate()).count();
-            progress.currentAt(feeds.port.clock().wallMillis(), isAvailable);
-            token = progress.positions().map(positions -> topology.tokens().feed(watch.hash(), positions));
+        Optional<String> token = isTokenDue() || heartbeats == 0 || pages.stream().anyMatch(FeedPage::isResync)
+                ? heartbeat()
+                : Optional.empty();
+        answer.complete(new Result.Done<>(new FeedBatch(
+                pages, groups, token, wasCaughtUp, behind.size(), progress.stalled().size(), unavailable)));
+    }
+
+    /** Brings what a heartbeat says up to date. Returns its token, unless a position is not known yet. */
+    private Optional<String> heartbeat() {
+        heartbeatNanos = nowNanos() + HEARTBEAT_NANOS;
+        if (!hasBegun()) {
+            unavailable = partitions.size();
+            return Optional.empty();
         }
-        answer.complete(new Result.Done<>(new FeedBatch(pages, groups, token, wasCaughtUp, behind, unavailable)));
+        Topology topology = feeds.topology();
+        Predicate<PartitionId> isAvailable =
+                partition -> feeds.poller.source(partition) != null && topology.hasMajority(partition);
+        wasCaughtUp = progress.isCaughtUp();
+        if (++heartbeats % HEARTBEATS_TO_ASK == 0) {
+            progress.askAgain();
+        }
+        unavailable = (int)
+                progress.partitions().stream().filter(isAvailable.negate()).count();
+        progress.currentAt(feeds.port.clock().wallMillis(), isAvailable);
+        Bytes generation = member == null ? Bytes.EMPTY : member.nextGeneration();
+        return progress.positions()
+                .map(positions -> topology.tokens().feed(watch.hash(), new TokenCodec.FeedToken(positions, generation)));
     }
 
     private void fail(Failure failure) {
@@ -242,8 +254,8 @@ public final class Feed implements AutoCloseable {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             feeds.closed(partitions);
-            if (watch.start() instanceof Watch.InGroup(Bytes name)) {
-                var _ = feeds.groups().leave(name, member, nowNanos() + CALL_NANOS);
+            if (member != null) {
+                member.leave();
             }
         }
     }

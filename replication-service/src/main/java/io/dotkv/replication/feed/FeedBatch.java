@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param token continues behind this answer; given about once a second
  * @param isCaughtUp whether everything was delivered that the replicas had when the watch began
  * @param behind how many partitions have further changes
+ * @param stalled how many of these cannot deliver them, because their replica lacks earlier events
  * @param unavailable how many partitions have no majority that this node can reach
  */
 public record FeedBatch(
@@ -22,4 +23,5 @@ public record FeedBatch(
         Optional<String> token,
         boolean isCaughtUp,
         int behind,
+        int stalled,
         int unavailable) {}

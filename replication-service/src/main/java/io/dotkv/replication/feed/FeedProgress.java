@@ -1,5 +1,6 @@
 package io.dotkv.replication.feed;
 
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.feed.FeedFilter;
@@ -17,7 +18,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The positions of one watch, and which of its partitions have changes. One thread at a time. */
+/**
+ * The positions of one watch, and which of its partitions have changes. A partition is caught up when its position has
+ * the whole clock of its source, gaps included. It is stalled while events of that clock wait for missing ones.
+ *
+ * <p>One thread at a time.
+ */
 final class FeedProgress {
     private final boolean isStates;
     private final Function<PartitionId, ClockPoller.@Nullable Source> sources;
@@ -29,7 +35,9 @@ final class FeedProgress {
         /** Null until a replica has said what "now" is. */
         private @Nullable FeedPosition position;
 
+        /** What the first source had. */
         private @Nullable DotSet goal;
+
         private boolean isCaughtUp;
 
         /** A replica is asked even without changes: it then checks the filter, and holds its log. */
@@ -37,6 +45,9 @@ final class FeedProgress {
 
         /** The source when it last had nothing to deliver. */
         private ClockPoller.@Nullable Source exhausted;
+
+        /** While it is stalled: a clock that could not be delivered whole. */
+        private @Nullable DotSet awaited;
     }
 
     FeedProgress(FeedFilter filter, Function<PartitionId, ClockPoller.@Nullable Source> sources) {
@@ -56,6 +67,10 @@ final class FeedProgress {
         }
     }
 
+    void forget(Set<PartitionId> partitions) {
+        partitions.forEach(followed::remove);
+    }
+
     Set<PartitionId> partitions() {
         return followed.keySet();
     }
@@ -65,51 +80,69 @@ final class FeedProgress {
         List<Behind> behind = new ArrayList<>();
         followed.forEach((partition, each) -> {
             ClockPoller.Source source = sources.apply(partition);
-            if (source == null || source.equals(each.exhausted)) {
+            if (source == null || source.isLike(each.exhausted)) {
                 return;
             }
-            DotSet clock = isStates ? source.clock() : source.clock().base();
-            FeedPosition position = each.position == null ? FeedPosition.after(clock, 0) : each.position;
-            each.position = position;
+            DotSet clock = source.clock();
+            if (each.position == null) {
+                each.goal = isStates ? clock : clock.base();
+                each.position = FeedPosition.after(each.goal, 0);
+            }
             each.goal = each.goal == null ? clock : each.goal;
-            each.isCaughtUp |= each.wasAsked && position.hasAllOf(each.goal);
-            if (each.wasAsked && position.hasAllOf(clock)) {
+            each.isCaughtUp |= each.wasAsked && has(each.position, each.goal);
+            if (each.wasAsked && has(each.position, clock)) {
                 each.exhausted = source;
+                each.awaited = null;
                 each.isCaughtUp = true;
             } else {
-                behind.add(new Behind(partition, position, source));
+                behind.add(new Behind(partition, each.position, source));
             }
         });
         return behind;
     }
 
+    private boolean has(FeedPosition position, DotSet clock) {
+        return isStates ? position.hasAllOf(clock) : position.hasEventsOf(clock);
+    }
+
     /** A partition with changes to fetch. */
     record Behind(PartitionId partition, FeedPosition position, ClockPoller.Source source) {}
 
+    /** The partitions whose further events wait for events that their source lacks. */
+    Set<PartitionId> stalled() {
+        return Maps.filterValues(followed, each -> each.awaited != null).keySet();
+    }
+
     /** A page is being delivered. */
-    void advance(Behind asked, FeedPage page, boolean hasMajority) {
+    void advance(Behind asked, FeedPage page, boolean hasMajority, long wallMillis) {
         Followed each = Objects.requireNonNull(followed.get(page.partition()));
-        // Causal order can wait for events. Only another clock can bring them.
-        boolean waits = !isStates
-                && page.position().seen().equals(asked.position.seen())
-                && !page.position().hasAllOf(asked.source.clock().base());
+        FeedPosition before = asked.position;
+        FeedPosition after = page.position();
+        DotSet clock = asked.source.clock();
+        boolean isWhole = has(after, clock);
+        // Only another clock can bring the events that a gap or the causal order waits for.
+        boolean waits = !isStates && !isWhole && after.seen().equals(before.seen()) && after.shown().equals(before.shown());
         each.exhausted = waits ? asked.source : null;
+        if (waits) {
+            each.awaited = clock;
+        } else if (each.awaited != null && has(after, each.awaited)) {
+            each.awaited = null;
+        }
+        long currentMillis = !isStates ? after.currentMillis() : isWhole ? wallMillis : before.currentMillis();
         // A replica that is cut off does not know how far the history goes.
-        each.position = hasMajority || page.isResync()
-                ? page.position()
-                : page.position().currentAt(asked.position.currentMillis());
+        each.position = after.currentAt(hasMajority || page.isResync() ? currentMillis : before.currentMillis());
         each.wasAsked = true;
+        each.isCaughtUp |= each.goal != null && has(after, each.goal);
         followed.putLast(page.partition(), each);
     }
 
-    /** Notes that the history has nothing more at this time, where that is so and a majority can be reached. */
+    /** Notes that there are no more changes at this time, where that is so and a majority can be reached. */
     void currentAt(long wallMillis, Predicate<PartitionId> isAvailable) {
         followed.forEach((partition, each) -> {
             ClockPoller.Source source = sources.apply(partition);
-            if (!isStates
-                    && source != null
+            if (source != null
                     && each.position != null
-                    && each.position.hasAllOf(source.clock())
+                    && has(each.position, source.clock())
                     && (each.position.currentMillis() == 0 || isAvailable.test(partition))) {
                 each.position = each.position.currentAt(wallMillis);
             }

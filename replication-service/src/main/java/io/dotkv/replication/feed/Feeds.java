@@ -1,5 +1,6 @@
 package io.dotkv.replication.feed;
 
+import java.util.concurrent.TimeUnit;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -29,6 +30,9 @@ public final class Feeds {
     /** Each watch can hold an answer of about half a MiB. */
     private static final int MOST_WATCHES = 512;
 
+    /** A read of the history looks at its deadline with each heartbeat. */
+    private static final long LAST_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final String SUBJECT = "The watch";
 
     final RequestPorts port;
@@ -45,7 +49,7 @@ public final class Feeds {
     }
 
     public ConsumerGroups groups() {
-        return new ConsumerGroups(keys, () -> topology().tokens());
+        return new ConsumerGroups(keys, () -> topology().tokens(), port.clock());
     }
 
     /** A feed that is to be closed, or why there is none. */
@@ -57,7 +61,7 @@ public final class Feeds {
         Map<PartitionId, FeedPosition> known;
         try {
             known = watch.start() instanceof Watch.FromToken(String token)
-                    ? topology.tokens().feed(token, watch.hash())
+                    ? topology.tokens().feed(token, watch.hash()).positions()
                     : Map.of();
         } catch (TokenCodec.RefusedException e) {
             return new Result.Failed<>(e.failure(SUBJECT), false);
@@ -70,7 +74,6 @@ public final class Feeds {
                 : IntStream.range(0, topology.partitioning().partitions())
                         .mapToObj(PartitionId::new)
                         .toList();
-        scheduler.execute(() -> poller.want(partitions));
         return new Result.Done<>(new Feed(
                 this,
                 watch,
@@ -105,8 +108,14 @@ public final class Feeds {
                     .filter(change -> change.wallMillis() <= wallMillis)
                     .map(KeyChange::row)
                     .reduce(batch.pages().stream().anyMatch(FeedPage::isResync) ? Row.EMPTY : before, Row::join);
-            if (!batch.isCaughtUp()) {
-                return deadlineNanos - port.clock().monotonicNanos() > 0
+            long leftNanos = deadlineNanos - port.clock().monotonicNanos();
+            if (!batch.isCaughtUp() && batch.stalled() > 0 && leftNanos < LAST_HEARTBEAT_NANOS) {
+                return Result.refused(new Failure(
+                        Failure.Reason.TOO_FEW_REPLICAS,
+                        "The history was not read: a write of the key waits for earlier writes that the replica "
+                                + "lacks. Retry when their node has returned or was removed."));
+            } else if (!batch.isCaughtUp()) {
+                return leftNanos > 0
                         ? replay(feed, row, wallMillis, deadlineNanos)
                         : Result.refused(FailureMessages.expired("The read of the history"));
             }

@@ -24,7 +24,7 @@ public record Watch(FeedFilter filter, Start start) {
     public record FromToken(String token) implements Start {}
 
     /** As a member of a consumer group, at its committed positions. */
-    public record InGroup(Bytes name) implements Start {}
+    public record InGroup(Bytes name, GroupUser user) implements Start {}
 
     boolean isStrict() {
         return filter.prefix().startsWith(KeySpace.KEYS.prefix());

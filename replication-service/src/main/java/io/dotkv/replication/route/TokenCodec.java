@@ -35,7 +35,7 @@ import javax.crypto.spec.SecretKeySpec;
  * token    URL-safe base64 without padding of: byte kind, 8 bytes of the cluster's id, body, 16 bytes of HMAC-SHA256 of all before
  * context  kind 0x11, body: varint partition, dot set
  * page     kind 0x12, body: 8 bytes hash of the scan's prefix, bounds and direction, bytes the last key seen
- * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions
+ * feed     kind 0x13, body: 8 bytes hash of the filter, bytes the positions; of a member of a group, its generation
  * </pre>
  *
  * <p>A context that a client could make up might name writes that are still to come, and the store would drop those as
@@ -148,23 +148,31 @@ public final class TokenCodec {
         }
     }
 
+    /**
+     * What the token of a watch holds.
+     *
+     * @param generation empty unless it was given to a member of a consumer group
+     */
+    public record FeedToken(SortedMap<PartitionId, FeedPosition> positions, Bytes generation) {}
+
     /** @param filter a hash of what is watched */
-    public String feed(long filter, SortedMap<PartitionId, FeedPosition> positions) {
-        ByteWriter writer = begin(FEED, 32 * positions.size());
+    public String feed(long filter, FeedToken token) {
+        ByteWriter writer = begin(FEED, 32 * token.positions.size());
         writer.writeLong(filter);
-        writer.writeBytes(FeedPosition.encode(positions));
+        writer.writeBytes(FeedPosition.encode(token.positions));
+        writer.writeRaw(token.generation.array());
         return finish(writer);
     }
 
     /** The positions at which a watch with this filter continues. */
-    public SortedMap<PartitionId, FeedPosition> feed(String token, long filter) throws RefusedException {
+    public FeedToken feed(String token, long filter) throws RefusedException {
         ByteReader reader = open(token, FEED, "token");
         try {
             if (reader.readLong() != filter) {
                 throw new RefusedException(
                         Reason.MISPLACED_TOKEN, "the token belongs to a watch of other keys, or of another mode.");
             }
-            return FeedPosition.decode(reader.readBytes());
+            return new FeedToken(FeedPosition.decode(reader.readBytes()), Bytes.wrap(reader.readRaw(reader.remaining())));
         } catch (MalformedException e) {
             throw malformed("token");
         }

@@ -1,5 +1,8 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.simulation.history.ClientWrite;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -21,7 +24,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A consumer of all keys. Every few seconds it continues at another node, with its last token. */
+/**
+ * A consumer of all keys. Every few seconds it continues at another node, with its last token. It checks the order of
+ * events, that a resync has a cause, that it lacks nothing when it is told that it has caught up, and the final states.
+ */
 public final class FeedConsumer implements CheckedClients {
     private final ClientPorts ports;
     private final FeedFilter.Mode mode;
@@ -30,14 +36,21 @@ public final class FeedConsumer implements CheckedClients {
     private final Map<PartitionId, DotSet> pasts = new TreeMap<>();
     private final Map<PartitionId, DotSet> skipped = new TreeMap<>();
     private final boolean isHistoryLimited;
+    private final int replicas;
     private final List<FeedPage> uncommitted = new ArrayList<>();
     private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
     private Watch.Start start = new Watch.FromBeginning();
     private int session;
+    private long sessionNanos;
+    private boolean isSessionChecked;
     private int firstAtRest = Integer.MAX_VALUE;
 
-    /** @param isHistoryLimited whether events may be missing before a resync */
-    public FeedConsumer(ClientPorts ports, FeedFilter.Mode mode, boolean isHistoryLimited) {
+    /**
+     * @param isHistoryLimited whether events may be missing before a resync
+     * @param replicas of a partition
+     */
+    public FeedConsumer(ClientPorts ports, FeedFilter.Mode mode, boolean isHistoryLimited, int replicas) {
+        this.replicas = replicas;
         this.isHistoryLimited = isHistoryLimited;
         this.ports = ports;
         this.mode = mode;
@@ -46,6 +59,8 @@ public final class FeedConsumer implements CheckedClients {
     @Override
     public void begin() {
         int own = ++session;
+        sessionNanos = ports.nowNanos();
+        isSessionChecked = false;
         uncommitted.clear();
         Watch watch = new Watch(new FeedFilter(mode, Bytes.EMPTY, false), start);
         ports.call(
@@ -74,6 +89,10 @@ public final class FeedConsumer implements CheckedClients {
                 uncommitted.forEach(this::take);
                 uncommitted.clear();
             }
+            if (batch.isCaughtUp() && !isSessionChecked) {
+                isSessionChecked = true;
+                checkCaughtUp();
+            }
             if (own >= firstAtRest && batch.isCaughtUp() && batch.unavailable() == 0) {
                 caughtUp.complete(true);
             }
@@ -93,6 +112,8 @@ public final class FeedConsumer implements CheckedClients {
         }
         if (isHistoryLimited && page.isResync()) {
             skipped.merge(page.partition(), page.position().seen(), DotSet::union);
+        } else if (mode != FeedFilter.Mode.STATES && page.isResync()) {
+            violated("partition " + page.partition() + " has a resync, although its whole history is kept");
         }
         for (KeyChange change : page.changes()) {
             states.put(change.key(), change.row());
@@ -115,6 +136,26 @@ public final class FeedConsumer implements CheckedClients {
         pasts.merge(partition, past, DotSet::union);
     }
 
+    /** Whichever replica serves the watch has the writes that all replicas acknowledged before it began. */
+    private void checkCaughtUp() {
+        if (mode == FeedFilter.Mode.STATES || ports.history().losses() > 0 || ports.history().havePartitionsMoved()) {
+            return;
+        }
+        for (Key key : ports.history().allKeys()) {
+            undelivered(key, write -> write.required() >= replicas && write.endedNanos() < sessionNanos)
+                    .forEach(dot -> violated("it is caught up without the write " + dot + " of " + key));
+        }
+    }
+
+    private Stream<Dot> undelivered(Key key, Predicate<ClientWrite> isDue) {
+        PartitionId partition = ports.history().partitionOf(key);
+        return ports.history().promised(key).stream()
+                .filter(isDue)
+                .flatMap(write -> write.dot().stream())
+                .filter(dot -> !events.getOrDefault(partition, DotSet.EMPTY).contains(dot))
+                .filter(dot -> !isSkipped(partition, dot));
+    }
+
     @Override
     public void end() {}
 
@@ -134,10 +175,7 @@ public final class FeedConsumer implements CheckedClients {
                     .filter(theirs -> !theirs.equals(own))
                     .forEach(theirs -> violated("it has " + own + " of " + key + ", and a replica " + theirs));
         } else {
-            ports.history().promised(key).stream()
-                    .flatMap(write -> write.dot().stream())
-                    .filter(dot -> !events.getOrDefault(partition, DotSet.EMPTY).contains(dot))
-                    .filter(dot -> !isSkipped(partition, dot))
+            undelivered(key, write -> true)
                     .forEach(dot -> violated("the acknowledged write " + dot + " of " + key + " was never delivered"));
         }
     }

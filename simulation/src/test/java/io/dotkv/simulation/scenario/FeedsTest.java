@@ -221,20 +221,4 @@ class FeedsTest {
         c.pass(60 * SECOND);
         assertThat(resume("n2", EVENTS)).extracting(KeyChange::isExpiry).startsWith(false, true);
     }
-
-    @Test
-    void membersShareThePartitionsAndOneTakesOverAtTheCommittedPosition() {
-        Watch.InGroup group = new Watch.InGroup(Bytes.utf8("g"));
-        Feed first = open("n1", EVENTS, group);
-        Feed second = open("n2", EVENTS, group);
-        Stream.of(first, second, first, first, first).forEach(this::drain);
-        IntStream.range(0, 20).forEach(key -> n1.put("k" + key, "v"));
-        int ofFirst = drain(first).size();
-        assertThat(drain(second)).hasSize(20 - ofFirst).hasSizeBetween(1, 19);
-        c.done(n1.replication().feeds().groups().commit(group.name(), token, n1.deadlineNanos()));
-        c.node("n2").kill();
-        IntStream.range(0, 20).forEach(key -> n1.put("k" + key, "w"));
-        assertThat(IntStream.range(0, 25).map(each -> drain(first).size()).sum())
-                .isEqualTo(20);
-    }
 }

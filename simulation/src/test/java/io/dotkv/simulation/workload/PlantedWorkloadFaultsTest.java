@@ -180,6 +180,16 @@ class PlantedWorkloadFaultsTest {
                                 page.isResync(),
                                 page.changes().reversed(),
                                 page.position()))),
+                new Planted(
+                        "a resync has no cause",
+                        1,
+                        FEEDS,
+                        () -> pages(page -> new FeedPage(
+                                page.partition(),
+                                page.isResync() || page.changes().stream().anyMatch(each -> each.wallMillis() != 0),
+                                page.changes(),
+                                page.position()))),
+                new Planted("events behind a gap are not waited for", 1, FEEDS, WorkloadFaults::gapsAreNotWaitedFor),
                 new Planted("causal order is ignored", 1, FEEDS, WorkloadFaults::causalOrderIsIgnored),
                 new Planted("values expire late", 1, EXPIRY, () -> WorkloadFaults.expiryIsShifted(5_000)),
                 new Planted("values expire early", 1, EXPIRY, () -> WorkloadFaults.expiryIsShifted(-5_000)));

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
@@ -103,6 +104,35 @@ public final class WorkloadFaults {
                                 outcome.map(pages -> pages.stream().map(change).toList()));
             }
         });
+    }
+
+    /** A consumer of events takes those behind a gap for events of other keys. It gets them when the gap closes. */
+    static FaultHooks gapsAreNotWaitedFor() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+                return request.filter().mode() == FeedFilter.Mode.STATES
+                        ? real.changes(request)
+                        : real.changes(request)
+                                .thenCombine(
+                                        real.clocks(request.positions().keySet()),
+                                        (outcome, clocks) -> outcome.map(pages -> pages.stream()
+                                                .map(page -> passingGaps(page, clocks))
+                                                .toList()));
+            }
+        });
+    }
+
+    private static FeedPage passingGaps(FeedPage page, Outcome<List<PartitionClock>> outcome) {
+        FeedPosition position = page.position();
+        if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
+            for (PartitionClock each : clocks) {
+                if (each.partition().equals(page.partition())) {
+                    position = position.passing(each.clock().minus(each.clock().base()));
+                }
+            }
+        }
+        return new FeedPage(page.partition(), page.isResync(), page.changes(), position);
     }
 
     static FaultHooks causalOrderIsIgnored() {

@@ -15,10 +15,10 @@ import java.util.TreeMap;
  * How far a consumer has read the changes of one partition. Every replica can continue from it.
  *
  * @param seen the events that were delivered, or covered by a later state
- * @param shown further events whose effects may have been delivered. If one of them is discarded, the consumer has a
- *     state that no replica has
+ * @param shown with states: further events whose effects may have been delivered. If one of them is discarded, the
+ *     consumer has a state that no replica has. With events: further events that are known to be of other keys
  * @param snapshotAfter while a snapshot is being sent: the last key of it so far, or no bytes before the first
- * @param currentMillis the wall time up to which it has the history; 0 if it begins with whatever is kept
+ * @param currentMillis the wall time up to which it has the changes; 0 if it begins with whatever is kept
  */
 public record FeedPosition(DotSet seen, DotSet shown, Optional<Bytes> snapshotAfter, long currentMillis) {
     /** Before everything. */
@@ -33,6 +33,16 @@ public record FeedPosition(DotSet seen, DotSet shown, Optional<Bytes> snapshotAf
     /** Whether a replica with this clock has nothing to add. */
     public boolean hasAllOf(DotSet clock) {
         return snapshotAfter.isEmpty() && seen.containsAll(clock);
+    }
+
+    /** The same for a consumer of events, which does not wait for those of other keys. */
+    public boolean hasEventsOf(DotSet clock) {
+        return snapshotAfter.isEmpty() && seen.union(shown).containsAll(clock);
+    }
+
+    /** The position of a consumer of events which knows that these are of other keys. */
+    public FeedPosition passing(DotSet others) {
+        return new FeedPosition(seen, shown.union(others).minus(seen), snapshotAfter, currentMillis);
     }
 
     public FeedPosition currentAt(long wallMillis) {

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.cli.feed;
 
+import java.util.stream.Stream;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Timestamps;
@@ -17,13 +18,23 @@ import java.util.UUID;
 /** Prints changes, one on each line. */
 record ChangePrinter(Console console, Output form, boolean isCloudEvents) {
     void print(WatchResponse response) {
-        for (Change change : response.getChangesList()) {
-            if (isCloudEvents || form == Output.JSON) {
-                console.out().println(isCloudEvents ? cloudEvent(change) : Json.lineOf(change));
-            } else if (change.getKind() != Kind.RESYNC) {
-                console.out().println(form == Output.RAW ? key(change) : line(change));
-            }
+        lines(response).forEach(console.out()::println);
+        tellResyncs(response);
+        console.out().flush();
+    }
+
+    /** The line of each change. Only JSON has one for a resync. */
+    Stream<String> lines(WatchResponse response) {
+        Stream<Change> changes = response.getChangesList().stream();
+        if (isCloudEvents || form == Output.JSON) {
+            return changes.map(isCloudEvents ? ChangePrinter::cloudEvent : Json::lineOf);
         }
+        return changes.filter(change -> change.getKind() != Kind.RESYNC)
+                .map(form == Output.RAW ? ChangePrinter::key : ChangePrinter::line);
+    }
+
+    /** Tells the person of the resyncs that have no line. */
+    void tellResyncs(WatchResponse response) {
         long resyncs = response.getChangesList().stream()
                 .filter(change -> change.getKind() == Kind.RESYNC)
                 .count();
@@ -31,7 +42,6 @@ record ChangePrinter(Console console, Output form, boolean isCloudEvents) {
             console.say("resync of " + DisplayText.count(resyncs, "partition", "partitions")
                     + ": earlier changes are not delivered, and what is kept follows.");
         }
-        console.out().flush();
     }
 
     private static String key(Change change) {

@@ -75,20 +75,21 @@ public final class HistoryCommand extends ConsoleCommand {
                                 .setTime(at)
                                 .build()));
             }
-            new ResumingWatch(
+            int exitCode = new ResumingWatch(
                             console,
                             client,
                             WatchRequest.newBuilder()
                                     .setRawKey(key.bytes())
                                     .setMode(Mode.EVENTS)
                                     .setFromBeginning(true)
-                                    .setUntilCaughtUp(true))
+                                    .setUntilCaughtUp(true), options.timeout())
                     .run(response -> {
                         writes += response.getChangesCount();
                         printer.print(response);
+                        return ExitCode.OK;
                     });
+            return exitCode != ExitCode.OK || writes > 0 ? exitCode : nothing(" has no writes in the history.");
         }
-        return writes > 0 ? ExitCode.OK : nothing(" has no writes in the history.");
     }
 
     private int show(ReadAtResponse response) {

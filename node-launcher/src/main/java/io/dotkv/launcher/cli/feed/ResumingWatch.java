@@ -1,5 +1,7 @@
 package io.dotkv.launcher.cli.feed;
 
+import io.dotkv.launcher.cli.format.ExitCode;
+import java.time.Duration;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.client.CallFailed;
@@ -12,7 +14,7 @@ import io.dotkv.proto.feed.v1.WatchResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /** Follows a watch through all endpoints in turn. After a break it continues with the last token. */
 final class ResumingWatch {
@@ -22,30 +24,45 @@ final class ResumingWatch {
     private final Console console;
     private final Client client;
     private final WatchRequest.Builder request;
+    private final Duration timeout;
     private boolean hasBegun;
     private boolean isBroken;
     private boolean isOver;
     private boolean isDegraded;
     private long wholeNanos;
+    private long takenNanos;
+    private long stalledNanos;
+    private boolean hasToldStall;
+    private int exitCode = ExitCode.OK;
 
-    ResumingWatch(Console console, Client client, WatchRequest.Builder request) {
+    /** @param timeout for how long it waits for stalled partitions before it says so */
+    ResumingWatch(Console console, Client client, WatchRequest.Builder request, Duration timeout) {
         this.console = console;
         this.client = client;
         this.request = request;
+        this.timeout = timeout;
     }
 
-    /** Runs until the watch has caught up, if the request says so, or is refused. */
-    void run(Consumer<WatchResponse> taker) throws CallFailed {
+    /**
+     * Runs until the watch has caught up or is stalled, if the request says so, or is refused. Returns the exit code.
+     *
+     * @param taker ends the watch with an exit code other than 0
+     */
+    int run(ToIntFunction<WatchResponse> taker) throws CallFailed {
         List<Endpoint> endpoints = client.endpoints();
         for (int turn = 0; !isOver; turn++) {
             try {
                 wholeNanos = System.nanoTime();
+                takenNanos = wholeNanos;
                 client.followAt(
                         endpoints.get(turn % endpoints.size()),
                         FeedServiceGrpc.getWatchMethod(),
                         request.build(),
                         response -> {
-                            taker.accept(response);
+                            long waitedNanos = System.nanoTime() - takenNanos;
+                            exitCode = taker.applyAsInt(response);
+                            takenNanos = System.nanoTime();
+                            noteStall(response, waitedNanos);
                             return wantsMore(response);
                         });
             } catch (CallFailed failure) {
@@ -60,10 +77,31 @@ final class ResumingWatch {
                 LockSupport.parkNanos(hasBegun ? PAUSE_NANOS : 0);
             }
         }
+        return exitCode;
+    }
+
+    private void noteStall(WatchResponse response, long waitedNanos) {
+        int stalled = response.getPartitionsStalled();
+        stalledNanos = stalled == 0 ? 0 : stalledNanos + waitedNanos;
+        hasToldStall &= stalled > 0;
+        if (stalledNanos < timeout.toNanos() || exitCode != ExitCode.OK) {
+            return;
+        }
+        String why = "events of " + DisplayText.count(stalled, "partition", "partitions")
+                + " wait for earlier writes that the replica lacks. They follow when the node of those writes "
+                + "returns or is removed.";
+        if (!request.getUntilCaughtUp() && !hasToldStall) {
+            console.say(why);
+            hasToldStall = true;
+        } else if (request.getUntilCaughtUp() && !response.getCaughtUp() && response.getPartitionsBehind() == stalled) {
+            console.say("the watch has not caught up: " + why);
+            exitCode = ExitCode.UNAVAILABLE;
+        }
     }
 
     private boolean wantsMore(WatchResponse response) {
-        hasBegun = true;
+        // A member gets no token until it has joined its group.
+        hasBegun |= !request.hasGroup() || !response.getToken().isEmpty();
         isBroken = false;
         if (!response.getToken().isEmpty() && !request.hasGroup()) {
             request.setToken(response.getToken());
@@ -76,7 +114,7 @@ final class ResumingWatch {
         }
         isDegraded = response.getPartitionsUnavailable() > 0;
         wholeNanos = isDegraded ? wholeNanos : System.nanoTime();
-        isOver = request.getUntilCaughtUp() && response.getCaughtUp();
+        isOver = exitCode != ExitCode.OK || (request.getUntilCaughtUp() && response.getCaughtUp());
         // The node may be the one that is cut off.
         return !isOver && (client.endpoints().size() == 1 || System.nanoTime() - wholeNanos < PATIENCE_NANOS);
     }

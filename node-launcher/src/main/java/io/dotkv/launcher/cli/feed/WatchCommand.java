@@ -1,5 +1,6 @@
 package io.dotkv.launcher.cli.feed;
 
+import io.dotkv.proto.feed.v1.WatchResponse;
 import static io.dotkv.launcher.cli.format.UsageException.refuse;
 
 import com.google.protobuf.Timestamp;
@@ -79,10 +80,18 @@ public final class WatchCommand extends ConsoleCommand {
                     "Share the partitions with the other members of this consumer group, and commit what was printed.")
     private @Nullable String group;
 
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description = "Run this shell command for each change, with its line as standard input. --group and "
+                    + "--position advance only after it has succeeded. If it fails, the watch ends with its exit code.")
+    private @Nullable String exec;
+
     @Option(names = "--delete-group", description = "Forget the group of --group, and do not watch.")
     private boolean deleteGroup;
 
-    @Option(names = "--once", description = "End when all changes up to now are printed.")
+    @Option(names = "--once", description = "End when all changes up to now are printed, or with exit code 4 when events "
+ + "wait for a node that is down for longer than --timeout.")
     private boolean once;
 
     @Option(names = "--cloudevents", description = "Print CloudEvents in JSON, one on each line.")
@@ -107,6 +116,7 @@ public final class WatchCommand extends ConsoleCommand {
     public Integer call() throws CallFailed, IOException {
         refuse(key != null && !prefix.isEmpty(), "give either KEY or --prefix TEXT");
         refuse(group != null && position != null, "give either --group or --position");
+        refuse(exec != null && exec.isBlank(), "--exec needs a command");
         refuse(deleteGroup && group == null, "--delete-group needs --group NAME");
         refuse(
                 options.timeout().toSeconds() < 5,
@@ -119,13 +129,22 @@ public final class WatchCommand extends ConsoleCommand {
                         DeleteGroupRequest.newBuilder().setGroup(group).build());
                 return ExitCode.OK;
             }
-            new ResumingWatch(console, client, request()).run(response -> {
-                printer.print(response);
-                if (!response.getToken().isEmpty() && !response.getToken().equals(saved)) {
-                    save(client, response.getToken());
+            return new ResumingWatch(console, client, request(), options.timeout()).run(response -> {
+                int exitCode = take(printer, response);
+                String token = response.getToken();
+                if (exitCode == ExitCode.OK && !token.isEmpty() && !token.equals(saved)) {
+                    save(client, token);
                 }
+                return exitCode;
             });
         }
+    }
+
+    private int take(ChangePrinter printer, WatchResponse response) {
+        if (exec != null) {
+            return new ChangeHandler(printer, exec).handle(response);
+        }
+        printer.print(response);
         return ExitCode.OK;
     }
 

@@ -46,6 +46,7 @@ public final class StatusTable {
                     ANSWER_TOO_LARGE,
                     NOT_TEXT -> new Mapping(Code.FAILED_PRECONDITION, 0);
             case TOO_FEW_REPLICAS, REFUSED_BY_REPLICAS, STOPPING -> new Mapping(Code.UNAVAILABLE, 1000);
+            case FOREIGN_GROUP -> new Mapping(Code.PERMISSION_DENIED, 0);
             case LAYOUT_CHANGED -> new Mapping(Code.UNAVAILABLE, 200);
             case OVERLOADED -> new Mapping(Code.RESOURCE_EXHAUSTED, 200);
             case DEADLINE -> new Mapping(Code.DEADLINE_EXCEEDED, 0);

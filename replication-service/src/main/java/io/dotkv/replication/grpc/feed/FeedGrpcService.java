@@ -1,5 +1,7 @@
 package io.dotkv.replication.grpc.feed;
 
+import io.dotkv.replication.feed.GroupUser;
+import java.util.function.Function;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
@@ -32,18 +34,21 @@ public final class FeedGrpcService extends FeedServiceGrpc.FeedServiceImplBase {
     private final Clock clock;
     private final Scheduler scheduler;
     private final ReplicationGrpcSettings settings;
+    private final Function<Bytes, GroupUser> users;
 
-    public FeedGrpcService(Feeds feeds, Clock clock, Scheduler scheduler, ReplicationGrpcSettings settings) {
+    /** @param users the caller of the present call, as a user of the consumer group with a name */
+    public FeedGrpcService(Feeds feeds, Clock clock, Scheduler scheduler, ReplicationGrpcSettings settings, Function<Bytes, GroupUser> users) {
         this.feeds = feeds;
         this.clock = clock;
         this.scheduler = scheduler;
         this.settings = settings;
+        this.users = users;
     }
 
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
         try {
-            WatchCodec codec = WatchCodec.of(request);
+            WatchCodec codec = WatchCodec.of(request, users);
             switch (feeds.open(codec.watch())) {
                 case Result.Done<Feed>(Feed feed) ->
                     new WatchSession(
@@ -65,7 +70,10 @@ public final class FeedGrpcService extends FeedServiceGrpc.FeedServiceImplBase {
         Rpcs.write(
                 out,
                 "",
-                () -> feeds.groups().commit(group(request.getGroup()), request.getToken(), deadlineNanos()),
+                () -> {
+                    Bytes name = group(request.getGroup());
+                    return feeds.groups().commit(name, users.apply(name), request.getToken(), deadlineNanos());
+                },
                 chosen -> CommitResponse.getDefaultInstance());
     }
 

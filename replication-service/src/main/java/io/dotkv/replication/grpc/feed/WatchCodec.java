@@ -1,5 +1,7 @@
 package io.dotkv.replication.grpc.feed;
 
+import io.dotkv.replication.feed.GroupUser;
+import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the request of a watch, and encodes its answers. */
 record WatchCodec(Watch watch, long sinceMillis) {
-    static WatchCodec of(WatchRequest request) throws FailureException {
+    static WatchCodec of(WatchRequest request, Function<Bytes, GroupUser> users) throws FailureException {
         RequestCheck check = new RequestCheck("The watch");
         FeedFilter filter = filter(request, check);
         if (filter.mode() == FeedFilter.Mode.STATES && request.hasSince()) {
@@ -38,7 +40,10 @@ record WatchCodec(Watch watch, long sinceMillis) {
         }
         Watch.Start start = switch (request.getStartCase()) {
             case TOKEN -> new Watch.FromToken(request.getToken());
-            case GROUP -> new Watch.InGroup(check.name("group", request.getGroup()));
+            case GROUP -> {
+                Bytes name = check.name("group", request.getGroup());
+                yield new Watch.InGroup(name, users.apply(name));
+            }
             case FROM_BEGINNING, START_NOT_SET ->
                 request.getFromBeginning() || request.hasSince() ? new Watch.FromBeginning() : new Watch.FromNow();
         };
@@ -78,6 +83,7 @@ record WatchCodec(Watch watch, long sinceMillis) {
                 .setToken(batch.token().orElse(""))
                 .setCaughtUp(batch.isCaughtUp())
                 .setPartitionsBehind(batch.behind())
+.setPartitionsStalled(batch.stalled())
                 .setPartitionsUnavailable(batch.unavailable());
         for (FeedPage page : batch.pages()) {
             int partition = page.partition().number();

@@ -28,6 +28,9 @@ import java.util.Optional;
 /**
  * Reads one page of the event stream. It merges the records of all writers by time. Of each writer it reads only as far
  * as the replica has its events without a gap.
+ *
+ * <p>The time of the new position is that of the oldest record that is left, also behind a gap. A consumer needs a
+ * resync when that record may have expired.
  */
 public final class HistoryReader {
     private final PartitionId partition;
@@ -35,9 +38,10 @@ public final class HistoryReader {
     private final PartitionStore store;
     private final FeedFilter filter;
     private final FeedBudget budget;
+    private final DotSet clock;
     private final DotSet base;
-    private final boolean hasGaps;
     private final List<Head> heads = new ArrayList<>();
+    private long oldestBehindGapMillis = Long.MAX_VALUE;
 
     /** The next record of a writer. */
     private record Head(Dot dot, HistoryRecord record) {}
@@ -49,8 +53,8 @@ public final class HistoryReader {
         this.store = new PartitionStore(partition);
         this.filter = filter;
         this.budget = budget;
+        this.clock = clock;
         this.base = clock.base();
-        this.hasGaps = !base.equals(clock);
     }
 
     /** Called once. Records are kept for {@code keepMillis} at most. */
@@ -58,7 +62,7 @@ public final class HistoryReader {
             throws DamagedRowException, MalformedException {
         long keptMillis = wallMillis - keepMillis;
         boolean isResync = from.currentMillis() != 0
-                && !from.seen().containsAll(base)
+                && !from.hasEventsOf(clock)
                 && from.currentMillis() < keptMillis - ExpiryIndex.GRACE_MILLIS / 2;
         long currentMillis = Math.max(from.currentMillis(), keptMillis);
         List<KeyChange> changes = new ArrayList<>();
@@ -89,10 +93,9 @@ public final class HistoryReader {
         }
         long oldestMillis = heads.stream()
                 .mapToLong(head -> head.record.change().wallMillis())
-                .min()
-                .orElse(hasGaps ? 0 : wallMillis);
+                .reduce(Math.min(wallMillis, oldestBehindGapMillis), Math::min);
         FeedPosition position = FeedPosition.after(seen.union(beforeHeads()), Math.max(currentMillis, oldestMillis));
-        return new FeedPage(partition, isResync, changes, position);
+        return new FeedPage(partition, isResync, changes, position.passing(from.shown()));
     }
 
     /** The events that have no record left to deliver. */
@@ -127,14 +130,20 @@ public final class HistoryReader {
         for (boolean found = records.seek(place(actor, after + 1)); found; found = records.next()) {
             Key key = EngineKeys.keyOf(records.key());
             Dot dot = HistoryRecord.dotOf(key);
-            if (!dot.actor().equals(actor) || !base.contains(dot)) {
+            if (!dot.actor().equals(actor)) {
                 return;
             }
             List<Leaf> leaves = PartitionStore.decode(key, records.value()).leaves();
-            if (!leaves.isEmpty()) {
-                heads.add(new Head(dot, HistoryRecord.decode(leaves.getFirst())));
-                return;
+            if (leaves.isEmpty()) {
+                continue;
             }
+            if (base.contains(dot)) {
+                heads.add(new Head(dot, HistoryRecord.decode(leaves.getFirst())));
+            } else {
+                oldestBehindGapMillis =
+                        Math.min(oldestBehindGapMillis, leaves.getFirst().time().millis());
+            }
+            return;
         }
     }
 

@@ -1,5 +1,10 @@
 package io.dotkv.storage.replica.watch;
 
+import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.PullAnswer;
+import io.dotkv.storage.engine.View;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.Outcome;
@@ -40,8 +45,7 @@ public final class FeedReads {
                 continue;
             }
             boolean isStates = filter.mode() == FeedFilter.Mode.STATES;
-            long keepMillis = replica.settings().history().shortest(filter);
-            if (!isStates && keepMillis == 0) {
+            if (!isStates && replica.settings().history().shortest(filter) == 0) {
                 return Outcome.refused(new Refusal(
                         Refusal.Reason.CHANGE_IMPOSSIBLE,
                         0,
@@ -50,9 +54,7 @@ public final class FeedReads {
             try {
                 FeedPage page = isStates
                         ? new StateReader(replica, engine, filter, budget).read(each.getValue())
-                        : new HistoryReader(
-                                        replica.partition(), replica.reading().clock(), engine, filter, budget)
-                                .read(each.getValue(), wallMillis, keepMillis);
+                        : events(replica, engine, filter, budget, each.getValue(), wallMillis);
                 if (!replica.knowsNothing()) {
                     pages.add(page);
                 }
@@ -64,5 +66,27 @@ public final class FeedReads {
             }
         }
         return Outcome.done(pages);
+    }
+
+    /** Where events wait for missing ones, the log tells which are of other keys. They do not hold the consumer up. */
+    private static FeedPage events(
+            Replica replica, View view, FeedFilter filter, FeedBudget budget, FeedPosition from, long wallMillis)
+            throws DamagedRowException, MalformedException {
+        DotSet clock = replica.reading().clock();
+        FeedPage page = new HistoryReader(replica.partition(), clock, view, filter, budget)
+                .read(from, wallMillis, replica.settings().history().shortest(filter));
+        FeedPosition position = page.position();
+        if (budget.isSpent() || position.hasEventsOf(clock)) {
+            return page;
+        }
+        DotSet waiting = PullAnswer.firstOf(clock.minus(position.seen()).minus(position.shown()), FeedBudget.RECORDS);
+        List<Dot> others = new ArrayList<>();
+        new PartitionStore(replica.partition()).logRecords(view, waiting, (dot, key) -> {
+            budget.spend(0);
+            if (!filter.matches(key)) {
+                others.add(dot);
+            }
+        });
+        return new FeedPage(page.partition(), page.isResync(), page.changes(), position.passing(DotSet.of(others)));
     }
 }

@@ -1,0 +1,162 @@
+package io.dotkv.replication.feed;
+
+import com.google.common.collect.Maps;
+import java.util.Collections;
+import java.util.Set;
+import com.google.common.primitives.Longs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.strict.Transaction;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * A state of a consumer group, and the transactions that change it. It is a group of strict keys:
+ *
+ * <pre>
+ * filter       8 bytes hash of what it watches; the group exists while it has this key
+ * owner        the name of the user that created it; absent or empty if all its readers may use it
+ * created      8 bytes wall time
+ * positions    the committed position of each partition
+ * generations  the {@link Generation} of each of these commits
+ * member NAME  empty, with a time to live
+ * </pre>
+ */
+record ConsumerGroup(Group keys) {
+    private static final long MEMBER_MILLIS = 10_000;
+    private static final Bytes FILTER = Bytes.utf8("filter");
+    private static final Bytes OWNER = Bytes.utf8("owner");
+    private static final Bytes CREATED = Bytes.utf8("created");
+    private static final Bytes POSITIONS = Bytes.utf8("positions");
+    private static final Bytes GENERATIONS = Bytes.utf8("generations");
+    private static final Bytes MEMBER = Bytes.utf8("member ");
+
+    /** Forgets all but the members. */
+    static final Transaction DELETE = new Transaction(
+            List.of(),
+            List.of(
+                    new Transaction.Delete(FILTER),
+                    new Transaction.Delete(OWNER),
+                    new Transaction.Delete(CREATED),
+                    new Transaction.Delete(POSITIONS),
+                    new Transaction.Delete(GENERATIONS)));
+
+    /** Creates the group unless it exists. */
+    static Transaction create(long filter, GroupUser owner, List<PartitionId> partitions, long wallMillis) {
+        SortedMap<PartitionId, FeedPosition> positions = new TreeMap<>();
+        partitions.forEach(partition -> positions.put(partition, FeedPosition.BEGINNING));
+        return new Transaction(
+                List.of(new Transaction.HasVersion(FILTER, 0)),
+                List.of(
+                        new Transaction.Put(FILTER, Bytes.wrap(Longs.toByteArray(filter)), 0),
+                        new Transaction.Put(OWNER, Bytes.utf8(owner.name()), 0),
+                        new Transaction.Put(CREATED, Bytes.wrap(Longs.toByteArray(wallMillis)), 0),
+                        new Transaction.Put(POSITIONS, FeedPosition.encode(positions), 0)));
+    }
+
+    /** Makes a consumer a member for some seconds, unless the group was deleted since this state. */
+    Transaction join(String member) {
+        return Transaction.of(new Transaction.Put(key(member), Bytes.EMPTY, MEMBER_MILLIS), unchanged(FILTER));
+    }
+
+    static Transaction leave(String member) {
+        return Transaction.of(new Transaction.Delete(key(member)));
+    }
+
+    /**
+     * Stores these positions but for those that a later generation has committed; empty if that leaves none.
+     *
+     * @param generation without one, all are stored
+     */
+    Optional<Transaction> commit(Map<PartitionId, FeedPosition> offered, Optional<Generation> generation)
+            throws MalformedException {
+        SortedMap<PartitionId, Generation> generations = Generation.decodeAll(value(GENERATIONS));
+        Generation first = new Generation(version(FILTER), 0);
+        Map<PartitionId, FeedPosition> taken = new TreeMap<>(offered);
+        generation.ifPresent(own -> {
+            taken.keySet().removeIf(each -> own.isBefore(first) || own.isBefore(generations.getOrDefault(each, first)));
+            taken.keySet().forEach(each -> generations.put(each, own));
+        });
+        if (taken.isEmpty()) {
+            return Optional.empty();
+        }
+        SortedMap<PartitionId, FeedPosition> positions = positions();
+        positions.putAll(taken);
+        return Optional.of(new Transaction(
+                List.of(unchanged(FILTER), unchanged(POSITIONS)),
+                List.of(
+                        new Transaction.Put(POSITIONS, FeedPosition.encode(positions), 0),
+                        new Transaction.Put(GENERATIONS, Generation.encodeAll(generations), 0))));
+    }
+
+    /** The partitions that a member has committed which renewed its membership after this version. */
+    Set<PartitionId> committedAfter(long version) {
+        try {
+            return Maps.filterValues(Generation.decodeAll(value(GENERATIONS)), each -> each.version() > version)
+                    .keySet();
+        } catch (MalformedException e) {
+            return Collections.emptySortedSet();
+        }
+    }
+
+    boolean exists() {
+        return keys.entry(FILTER).isPresent();
+    }
+
+    /** Of a group that exists. */
+    long filter() {
+        return Longs.fromByteArray(value(FILTER).array());
+    }
+
+    boolean admits(GroupUser user) {
+        return user.isWriter() || value(OWNER).isEmpty() || value(OWNER).equals(Bytes.utf8(user.name()));
+    }
+
+    /** The partitions of a member. The members take them in turn, in the order of their names. */
+    List<PartitionId> shareOf(String member, List<PartitionId> all) {
+        List<Bytes> members = members();
+        int rank = members.indexOf(key(member));
+        return IntStream.range(0, rank < 0 ? 0 : all.size())
+                .filter(index -> index % members.size() == rank)
+                .mapToObj(all::get)
+                .toList();
+    }
+
+    List<Bytes> members() {
+        return keys.entries().keySet().stream()
+                .filter(key -> key.startsWith(MEMBER))
+                .toList();
+    }
+
+    SortedMap<PartitionId, FeedPosition> positions() {
+        try {
+            return FeedPosition.decode(value(POSITIONS));
+        } catch (MalformedException e) {
+            // Of a newer version. To begin again loses nothing.
+            return new TreeMap<>();
+        }
+    }
+
+    private Bytes value(Bytes key) {
+        return keys.entry(key).map(Group.Entry::value).orElse(Bytes.EMPTY);
+    }
+
+    private long version(Bytes key) {
+        return keys.entry(key).map(Group.Entry::version).orElse(0L);
+    }
+
+    private Transaction.Condition unchanged(Bytes key) {
+        return new Transaction.HasVersion(key, version(key));
+    }
+
+    private static Bytes key(String member) {
+        return MEMBER.concat(Bytes.utf8(member));
+    }
+}

@@ -1,0 +1,190 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.Consistency;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.feed.FeedBatch;
+import io.dotkv.replication.feed.GroupUser;
+import io.dotkv.replication.feed.Watch;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.Storage;
+import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Members that share a feed, come and go, and commit late. */
+@Tag("simulation")
+class ConsumerGroupsTest {
+    private static final Bytes GROUP = Bytes.utf8("g");
+    private static final FeedFilter EVENTS = new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false);
+    private static final GroupUser ALICE = new GroupUser("alice", false);
+
+    private boolean isPaxosSilent;
+    private final SimulatedCluster c = SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
+        @Override
+        public Storage client(NodeId caller, NodeId node, Storage storage) {
+            return new ForwardingStorage(storage) {
+                @Override
+                public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
+                    return isPaxosSilent ? new CompletableFuture<>() : real.paxos(call);
+                }
+            };
+        }
+    }));
+    private final ScriptedNode n1 = c.node("n1");
+
+    private ScriptedConsumer member(String node, FeedFilter filter, GroupUser user) {
+        return new ScriptedConsumer(c, node, filter, new Watch.InGroup(GROUP, user));
+    }
+
+    private Result<?> commit(GroupUser user, String token) {
+        return c.await(n1.replication().feeds().groups().commit(GROUP, user, token, n1.deadlineNanos()));
+    }
+
+    private void commit(String token) {
+        assertThat(commit(ALICE, token)).isInstanceOf(Result.Done.class);
+    }
+
+    private void putTwenty(String value) {
+        IntStream.range(0, 20).forEach(key -> n1.at(Consistency.QUORUM).put("k" + key, value));
+    }
+
+    /** A member that reads what there is, and leaves. */
+    private ScriptedConsumer visit(FeedFilter filter) {
+        c.pass(SECOND);
+        try (ScriptedConsumer member = member("n2", filter, ALICE)) {
+            member.readFor(1);
+            return member;
+        }
+    }
+
+    @Test
+    void membersShareThePartitionsAndOneTakesOverAtTheCommittedPosition() {
+        ScriptedConsumer first = member("n1", EVENTS, ALICE);
+        ScriptedConsumer second = member("n2", EVENTS, ALICE);
+        List.of(first, second, first, second).forEach(each -> each.readFor(1));
+        putTwenty("v");
+        List.of(first, second).forEach(each -> each.readFor(1));
+        int ofFirst = first.changes.size();
+        assertThat(second.changes).hasSize(20 - ofFirst).hasSizeBetween(1, 19);
+        commit(second.token);
+        c.node("n2").kill();
+        putTwenty("w");
+        first.readFor(30);
+        assertThat(first.changes).hasSize(ofFirst + 20);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATES", "EVENTS"})
+    void aLateCommitOfAFormerMemberDoesNotRewindTheGroup(FeedFilter.Mode mode) {
+        FeedFilter filter = new FeedFilter(mode, Bytes.EMPTY, false);
+        String late = visit(filter).token;
+        putTwenty("v");
+        ScriptedConsumer successor = visit(filter);
+        assertThat(successor.changes).hasSize(20);
+        commit(successor.token);
+        commit(late);
+        assertThat(visit(filter).changes).isEmpty();
+    }
+
+    @Test
+    void aRetriedCommitDoesNotRewindItsOwnMember() {
+        try (ScriptedConsumer member = member("n1", EVENTS, ALICE)) {
+            String early = member.readFor(0).token().orElseThrow();
+            putTwenty("v");
+            commit(member.readFor(1).token().orElseThrow());
+            commit(early);
+        }
+        assertThat(visit(EVENTS).changes).isEmpty();
+    }
+
+    @Test
+    void aMemberThatWasAwayContinuesWhereTheOthersHaveCommitted() {
+        ScriptedConsumer slow = member("n1", EVENTS, ALICE);
+        slow.readFor(1);
+        c.pass(20 * SECOND);
+        putTwenty("v");
+        commit(visit(EVENTS).token);
+        slow.readFor(5);
+        assertThat(slow.changes).isEmpty();
+    }
+
+    @Test
+    void aCommitFromBeforeTheDeletionDoesNotReachANewGroup() {
+        putTwenty("v");
+        String before = visit(EVENTS).token;
+        c.done(n1.replication().feeds().groups().delete(GROUP, n1.deadlineNanos()));
+        visit(EVENTS);
+        commit(before);
+        assertThat(visit(EVENTS).changes).hasSize(20);
+    }
+
+    /** Such are also the tokens of nodes that know no generations. */
+    @Test
+    void theTokenOfAWatchWithoutAGroupSetsThePositions() {
+        String start = new ScriptedConsumer(c, "n1", EVENTS, new Watch.FromNow()).readFor(1).token().orElseThrow();
+        putTwenty("v");
+        commit(visit(EVENTS).token);
+        commit(start);
+        assertThat(visit(EVENTS).changes).hasSize(20);
+    }
+
+    @Test
+    void onlyTheOwnerAndWritersJoinOrCommit() {
+        GroupUser reader = new GroupUser("bob", false);
+        putTwenty("v");
+        String token = visit(EVENTS).token;
+        assertThat(member("n3", EVENTS, reader).failure()).isEqualTo(Failure.Reason.FOREIGN_GROUP);
+        assertThat(commit(reader, token))
+                .isInstanceOfSatisfying(
+                        Result.Failed.class,
+                        failed -> assertThat(failed.failure().reason()).isEqualTo(Failure.Reason.FOREIGN_GROUP));
+        assertThat(visit(EVENTS).changes).hasSize(20);
+        assertThat(commit(new GroupUser("carol", true), token)).isInstanceOf(Result.Done.class);
+    }
+
+    @Test
+    void aGroupWithoutAnOwnerIsOpenToItsReaders() {
+        try (ScriptedConsumer founder = member("n1", EVENTS, GroupUser.ANONYMOUS)) {
+            founder.readFor(0);
+        }
+        commit(visit(EVENTS).token);
+    }
+
+    @Test
+    void aSlowJoinIsRepeatedWhileHeartbeatsSayThatNothingIsFollowed() {
+        putTwenty("v");
+        isPaxosSilent = true;
+        ScriptedConsumer member = member("n1", EVENTS, ALICE);
+        FeedBatch waiting = member.next();
+        assertThat(waiting.token()).isEmpty();
+        assertThat(waiting.isCaughtUp()).isFalse();
+        assertThat(waiting.unavailable()).isEqualTo(SimulatedCluster.PARTITIONS);
+        isPaxosSilent = false;
+        assertThat(member.readFor(10).isCaughtUp()).isTrue();
+        assertThat(member.changes).hasSize(20);
+    }
+
+    @Test
+    void aJoinWithoutAMajorityIsUnavailable() {
+        c.cut("n1", "n2", "n3");
+        assertThat(member("n1", EVENTS, ALICE).failure()).isEqualTo(Failure.Reason.TOO_FEW_REPLICAS);
+    }
+}
