@@ -103,16 +103,22 @@ class WatchCommandTest {
         answers.add(written("second", "b", "bad", "c").setCaughtUp(true).build());
         String command = "read key; [ $key != bad ] || exit 42";
 
-        assertThat(watch("1m", "--group=g", "-o", "raw", "--exec", command).exitCode()).isEqualTo(42);
+        assertThat(watch("1m", "--group=g", "-o", "raw", "--exec", command).exitCode())
+                .isEqualTo(42);
         assertThat(commits).containsExactly("first");
-        assertThat(watch("1m", "--position=" + position, "-o", "raw", "--exec", command).exitCode()).isEqualTo(42);
+        assertThat(watch("1m", "--position=" + position, "-o", "raw", "--exec", command)
+                        .exitCode())
+                .isEqualTo(42);
         assertThat(position).hasContent("first");
         assertThat(watch("1m", "--exec", " ").exitCode()).isEqualTo(2);
     }
 
     @Test
     void aWatchThatStaysStalledEndsAsUnavailable() {
-        answers.add(written("first", "a").setPartitionsBehind(1).setPartitionsStalled(1).build());
+        answers.add(written("first", "a")
+                .setPartitionsBehind(1)
+                .setPartitionsStalled(1)
+                .build());
 
         Run run = watch("5s", "-o", "raw");
 

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.launcher.security.GroupUsers;
 import io.dotkv.cluster.Addresses;
 import io.dotkv.cluster.Cluster;
 import io.dotkv.cluster.ClusterSettings;
@@ -20,11 +19,13 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.client.HostPort;
 import io.dotkv.launcher.connection.FileLimits;
+import io.dotkv.launcher.connection.UnreadStreams;
 import io.dotkv.launcher.live.LiveSettings;
 import io.dotkv.launcher.live.ReplicationLimits;
 import io.dotkv.launcher.metrics.Canary;
 import io.dotkv.launcher.metrics.NodeMetrics;
 import io.dotkv.launcher.node.limits.MemoryPlan;
+import io.dotkv.launcher.security.GroupUsers;
 import io.dotkv.launcher.trace.Diagnostics;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
@@ -38,6 +39,7 @@ import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.backup.BackupGrpcService;
 import io.dotkv.replication.grpc.codec.RequestIds;
 import io.dotkv.replication.grpc.feed.FeedGrpcService;
+import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.grpc.strict.LockGrpcService;
 import io.dotkv.replication.grpc.strict.StrictGrpcService;
 import io.dotkv.replication.local.LocalReplication;
@@ -322,8 +324,17 @@ final class Layers {
         services.add(() -> ServerInterceptors.intercept(service, header, layout));
         services.add(new StrictGrpcService(local.strict(), ports.clock(), rpcs));
         services.add(new LockGrpcService(local.strict(), ports.clock(), rpcs));
-        services.add(new BackupGrpcService(local.backups(), ports.clock(), rpcs));
-        services.add(new FeedGrpcService(local.feeds(), ports.clock(), ports.scheduler(), rpcs, GroupUsers::of));
+        addStreamingServices(local, rpcs);
+    }
+
+    /** The services whose streams share a budget. */
+    private void addStreamingServices(LocalReplication local, ReplicationGrpcSettings rpcs) {
+        StreamBudget budget = new StreamBudget(settings.memory().network() / 4, ports.clock(), ports.scheduler());
+        UnreadStreams unread = new UnreadStreams(ports.scheduler());
+        BindableService backups = new BackupGrpcService(local.backups(), ports.clock(), budget, rpcs);
+        BindableService feeds = new FeedGrpcService(local.feeds(), ports.clock(), budget, rpcs, GroupUsers::of);
+        services.add(() -> ServerInterceptors.intercept(backups, unread));
+        services.add(() -> ServerInterceptors.intercept(feeds, unread));
     }
 
     private Cluster attach() {

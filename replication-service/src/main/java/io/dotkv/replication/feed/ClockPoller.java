@@ -173,7 +173,8 @@ final class ClockPoller {
         wake();
     }
 
-    private void polled(ReplicaClient replica, Set<PartitionId> asked, long askedNanos, Outcome<List<PartitionClock>> outcome) {
+    private void polled(
+            ReplicaClient replica, Set<PartitionId> asked, long askedNanos, Outcome<List<PartitionClock>> outcome) {
         scheduler.schedule(() -> resting.remove(replica), replica.isOwn() ? 0 : REMOTE_NANOS);
         Set<PartitionId> unanswered =
                 new LinkedHashSet<>(Sets.intersection(asked, plan.getOrDefault(replica, Set.of())));

@@ -1,8 +1,6 @@
 package io.dotkv.replication.feed;
 
 import com.google.common.collect.Maps;
-import java.util.Collections;
-import java.util.Set;
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
@@ -10,9 +8,11 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.Transaction;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;

@@ -118,9 +118,10 @@ public final class ConsumerGroups {
     }
 
     private static <T> CompletionStage<Result<T>> denied() {
-        return Result.refused(new Failure(
-                Failure.Reason.FOREIGN_GROUP,
-                "The consumer group belongs to another user. Choose another name, or get the role write for its name."));
+        return Result.refused(
+                new Failure(
+                        Failure.Reason.FOREIGN_GROUP,
+                        "The consumer group belongs to another user. Choose another name, or get the role write for its name."));
     }
 
     private static <T> CompletionStage<Result<T>> refused(String why) {

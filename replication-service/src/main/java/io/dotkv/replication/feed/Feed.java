@@ -1,17 +1,13 @@
 package io.dotkv.replication.feed;
 
-import io.dotkv.replication.route.TokenCodec;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeSet;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.Failure;
-import io.dotkv.replication.paxos.Chosen;
 import io.dotkv.replication.paxos.Result;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.Refusal;
@@ -30,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,9 +34,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open watch. It reads only when its consumer asks for the next answer, so it buffers nothing for a slow one.
+ * Changes that find no space are dropped, and read again when it is granted.
  *
  * <p>One call of {@link #next} at a time, from any thread. Its steps follow each other on changing threads.
  */
@@ -48,26 +47,33 @@ public final class Feed implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int PARTITIONS_AT_ONCE = 64;
-    private static final int GROUPS_AT_ONCE = 64;
     private static final int HEARTBEATS_TO_ASK = 120;
 
     private final Feeds feeds;
     private final Watch watch;
     private final List<PartitionId> partitions;
+    private final AnswerSpace space;
     private final FeedProgress progress;
     private final @Nullable GroupMember member;
     private final long beganNanos;
     private final AtomicBoolean closed = new AtomicBoolean();
     private CompletableFuture<Result<FeedBatch>> answer = new CompletableFuture<>();
+    private @Nullable CompletableFuture<Boolean> awaitedSpace;
     private long heartbeatNanos;
     private boolean wasCaughtUp;
     private int unavailable;
     private long heartbeats;
 
-    Feed(Feeds feeds, Watch watch, List<PartitionId> partitions, Function<PartitionId, Optional<FeedPosition>> start) {
+    Feed(
+            Feeds feeds,
+            Watch watch,
+            List<PartitionId> partitions,
+            AnswerSpace space,
+            Function<PartitionId, Optional<FeedPosition>> start) {
         this.feeds = feeds;
         this.watch = watch;
         this.partitions = partitions;
+        this.space = space;
         this.progress = new FeedProgress(watch.filter(), this::source);
         this.member = watch.start() instanceof Watch.InGroup group
                 ? new GroupMember(
@@ -96,24 +102,40 @@ public final class Feed implements AutoCloseable {
     }
 
     private void step() {
+        if (awaitedSpace == null) {
+            space.release();
+        }
         if (closed.get() || feeds.port.admission().isClosed()) {
             fail(new Failure(
                     Failure.Reason.STOPPING,
                     "This node is stopping. Continue the watch at another node, with the last token."));
         } else if (member != null && member.isDue()) {
             var _ = member.renew()
-                    .thenAccept(ending -> ending.ifPresentOrElse(this::fail, () -> feeds.scheduler.execute(this::step)));
+                    .thenAccept(
+                            ending -> ending.ifPresentOrElse(this::fail, () -> feeds.scheduler.execute(this::step)));
         } else {
             long seen = feeds.poller.changes();
             List<FeedProgress.Behind> behind = progress.behind();
             if (isTokenDue()) {
                 deliver(List.of(), Map.of());
+            } else if (awaitedSpace != null && !awaitedSpace.isDone()) {
+                stepAtHeartbeatOr(awaitedSpace);
+            } else if (awaitedSpace != null && !awaitedSpace.join()) {
+                fail(AnswerSpace.refusal("The watch"));
             } else if (behind.isEmpty()) {
+                awaitedSpace = null;
                 feeds.poller.await(seen, this::step);
             } else {
+                awaitedSpace = null;
                 fetch(behind);
             }
         }
+    }
+
+    private void stepAtHeartbeatOr(CompletableFuture<Boolean> event) {
+        CompletableFuture<Boolean> first = event.copy();
+        feeds.scheduler.schedule(() -> first.complete(false), Math.max(0, heartbeatNanos - nowNanos()));
+        var _ = first.thenRun(() -> feeds.scheduler.execute(this::step));
     }
 
     private boolean isTokenDue() {
@@ -150,31 +172,41 @@ public final class Feed implements AutoCloseable {
     }
 
     private void fetched(Map<PartitionId, FeedProgress.Behind> asked, List<FeedPage> pages) {
+        CompletableFuture<Boolean> reserved = space.reserve(pages.stream()
+                .flatMap(page -> page.changes().stream())
+                .mapToLong(KeyChange::sizeBytes)
+                .sum());
+        if (!reserved.getNow(false)) {
+            awaitedSpace = reserved;
+            feeds.scheduler.execute(this::step);
+            return;
+        }
         Map<Key, Group> groups = new ConcurrentHashMap<>();
-        var _ = settle(watch.isStrict() ? pages : List.of(), groups).thenRun(() -> {
-            List<FeedPage> told = new ArrayList<>();
-            boolean isWhole = true;
-            for (FeedPage page : pages) {
-                FeedProgress.Behind from = Objects.requireNonNull(asked.get(page.partition()));
-                boolean isSettled = !watch.isStrict()
-                        || page.changes().stream().allMatch(change -> groups.containsKey(change.key()));
-                isWhole &= isSettled;
-                progress.advance(
-                        from,
-                        isSettled ? page : new FeedPage(page.partition(), false, List.of(), from.position()),
-                        feeds.topology().hasMajority(page.partition()),
- feeds.port.clock().wallMillis());
-                boolean isResync = page.isResync() || mayRepeatSnapshot(from.position());
-                if (isSettled && (isResync || !page.changes().isEmpty())) {
-                    told.add(new FeedPage(page.partition(), isResync, page.changes(), page.position()));
-                }
-            }
-            if (told.isEmpty()) {
-                feeds.scheduler.schedule(this::step, isWhole ? 0 : RETRY_NANOS);
-            } else {
-                deliver(told, groups);
-            }
-        });
+        var _ = ChosenGroups.read(feeds.keys, watch.isStrict() ? pages : List.of(), groups, nowNanos() + CALL_NANOS)
+                .thenRun(() -> {
+                    List<FeedPage> told = new ArrayList<>();
+                    boolean isWhole = true;
+                    for (FeedPage page : pages) {
+                        FeedProgress.Behind from = Objects.requireNonNull(asked.get(page.partition()));
+                        boolean isSettled = !watch.isStrict()
+                                || page.changes().stream().allMatch(change -> groups.containsKey(change.key()));
+                        isWhole &= isSettled;
+                        progress.advance(
+                                from,
+                                isSettled ? page : new FeedPage(page.partition(), false, List.of(), from.position()),
+                                feeds.topology().hasMajority(page.partition()),
+                                feeds.port.clock().wallMillis());
+                        boolean isResync = page.isResync() || mayRepeatSnapshot(from.position());
+                        if (isSettled && (isResync || !page.changes().isEmpty())) {
+                            told.add(new FeedPage(page.partition(), isResync, page.changes(), page.position()));
+                        }
+                    }
+                    if (told.isEmpty()) {
+                        feeds.scheduler.schedule(this::step, isWhole ? 0 : RETRY_NANOS);
+                    } else {
+                        deliver(told, groups);
+                    }
+                });
     }
 
     /** An earlier watch may have delivered keys after its last token that are deleted by now. */
@@ -184,39 +216,23 @@ public final class Feed implements AutoCloseable {
                 && !(watch.start() instanceof Watch.FromBeginning);
     }
 
-    /** A row of strict keys can hold a proposal that is never chosen, so each is read through its proposer. */
-    private CompletableFuture<Void> settle(List<FeedPage> pages, Map<Key, Group> into) {
-        long deadlineNanos = nowNanos() + CALL_NANOS;
-        List<Key> rows = pages.stream()
-                .flatMap(page -> page.changes().stream())
-                .map(KeyChange::key)
-                .toList();
-        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        for (List<Key> some : Lists.partition(rows, GROUPS_AT_ONCE)) {
-            all = all.thenCompose(before -> CompletableFuture.allOf(some.stream()
-                    .map(row -> feeds.keys
-                            .settle(row, deadlineNanos)
-                            .thenAccept(result -> {
-                                if (result instanceof Result.Done<Chosen>(Chosen chosen)) {
-                                    into.put(row, chosen.group());
-                                }
-                            })
-                            .toCompletableFuture())
-                    .toArray(CompletableFuture<?>[]::new)));
-        }
-        return all;
-    }
-
     private void deliver(List<FeedPage> pages, Map<Key, Group> groups) {
         Set<PartitionId> behind = new TreeSet<>();
         progress.behind().forEach(each -> behind.add(each.partition()));
         behind.addAll(progress.stalled());
         // An older token does not know of the snapshot that begins here.
-        Optional<String> token = isTokenDue() || heartbeats == 0 || pages.stream().anyMatch(FeedPage::isResync)
-                ? heartbeat()
-                : Optional.empty();
+        Optional<String> token =
+                isTokenDue() || heartbeats == 0 || pages.stream().anyMatch(FeedPage::isResync)
+                        ? heartbeat()
+                        : Optional.empty();
         answer.complete(new Result.Done<>(new FeedBatch(
-                pages, groups, token, wasCaughtUp, behind.size(), progress.stalled().size(), unavailable)));
+                pages,
+                groups,
+                token,
+                wasCaughtUp,
+                behind.size(),
+                progress.stalled().size(),
+                unavailable)));
     }
 
     /** Brings what a heartbeat says up to date. Returns its token, unless a position is not known yet. */
@@ -238,7 +254,8 @@ public final class Feed implements AutoCloseable {
         progress.currentAt(feeds.port.clock().wallMillis(), isAvailable);
         Bytes generation = member == null ? Bytes.EMPTY : member.nextGeneration();
         return progress.positions()
-                .map(positions -> topology.tokens().feed(watch.hash(), new TokenCodec.FeedToken(positions, generation)));
+                .map(positions ->
+                        topology.tokens().feed(watch.hash(), new TokenCodec.FeedToken(positions, generation)));
     }
 
     private void fail(Failure failure) {

@@ -121,7 +121,10 @@ final class FeedProgress {
         DotSet clock = asked.source.clock();
         boolean isWhole = has(after, clock);
         // Only another clock can bring the events that a gap or the causal order waits for.
-        boolean waits = !isStates && !isWhole && after.seen().equals(before.seen()) && after.shown().equals(before.shown());
+        boolean waits = !isStates
+                && !isWhole
+                && after.seen().equals(before.seen())
+                && after.shown().equals(before.shown());
         each.exhausted = waits ? asked.source : null;
         if (waits) {
             each.awaited = clock;

@@ -1,6 +1,5 @@
 package io.dotkv.replication.feed;
 
-import java.util.concurrent.TimeUnit;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
@@ -23,11 +22,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Opens the watches of a node. Any thread. */
 public final class Feeds {
-    /** Each watch can hold an answer of about half a MiB. */
+    /** Each watch has its positions, and can hold a small answer that no budget counts. */
     private static final int MOST_WATCHES = 512;
 
     /** A read of the history looks at its deadline with each heartbeat. */
@@ -54,6 +54,11 @@ public final class Feeds {
 
     /** A feed that is to be closed, or why there is none. */
     public Result<Feed> open(Watch watch) {
+        return open(watch, AnswerSpace.UNLIMITED);
+    }
+
+    /** The same for a consumer whose answers need memory until it asks for the next. */
+    public Result<Feed> open(Watch watch, AnswerSpace space) {
         Topology topology = port.topology().get();
         if (topology == null) {
             return new Result.Failed<>(FailureMessages.noCluster(SUBJECT), false);
@@ -78,6 +83,7 @@ public final class Feeds {
                 this,
                 watch,
                 partitions,
+                space,
                 partition -> watch.start() instanceof Watch.FromNow
                         ? Optional.empty()
                         : Optional.of(known.getOrDefault(partition, FeedPosition.BEGINNING))));

@@ -172,7 +172,8 @@ public final class TokenCodec {
                 throw new RefusedException(
                         Reason.MISPLACED_TOKEN, "the token belongs to a watch of other keys, or of another mode.");
             }
-            return new FeedToken(FeedPosition.decode(reader.readBytes()), Bytes.wrap(reader.readRaw(reader.remaining())));
+            return new FeedToken(
+                    FeedPosition.decode(reader.readBytes()), Bytes.wrap(reader.readRaw(reader.remaining())));
         } catch (MalformedException e) {
             throw malformed("token");
         }

@@ -1,8 +1,5 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.simulation.history.ClientWrite;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -13,6 +10,7 @@ import io.dotkv.replication.feed.Feed;
 import io.dotkv.replication.feed.FeedBatch;
 import io.dotkv.replication.feed.Watch;
 import io.dotkv.replication.paxos.Result;
+import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.feed.FeedFilter;
@@ -23,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A consumer of all keys. Every few seconds it continues at another node, with its last token. It checks the order of
@@ -138,7 +138,9 @@ public final class FeedConsumer implements CheckedClients {
 
     /** Whichever replica serves the watch has the writes that all replicas acknowledged before it began. */
     private void checkCaughtUp() {
-        if (mode == FeedFilter.Mode.STATES || ports.history().losses() > 0 || ports.history().havePartitionsMoved()) {
+        if (mode == FeedFilter.Mode.STATES
+                || ports.history().losses() > 0
+                || ports.history().havePartitionsMoved()) {
             return;
         }
         for (Key key : ports.history().allKeys()) {

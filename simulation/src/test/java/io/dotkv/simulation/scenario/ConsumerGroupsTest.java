@@ -37,17 +37,18 @@ class ConsumerGroupsTest {
     private static final GroupUser ALICE = new GroupUser("alice", false);
 
     private boolean isPaxosSilent;
-    private final SimulatedCluster c = SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
-        @Override
-        public Storage client(NodeId caller, NodeId node, Storage storage) {
-            return new ForwardingStorage(storage) {
+    private final SimulatedCluster c =
+            SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
                 @Override
-                public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
-                    return isPaxosSilent ? new CompletableFuture<>() : real.paxos(call);
+                public Storage client(NodeId caller, NodeId node, Storage storage) {
+                    return new ForwardingStorage(storage) {
+                        @Override
+                        public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
+                            return isPaxosSilent ? new CompletableFuture<>() : real.paxos(call);
+                        }
+                    };
                 }
-            };
-        }
-    }));
+            }));
     private final ScriptedNode n1 = c.node("n1");
 
     private ScriptedConsumer member(String node, FeedFilter filter, GroupUser user) {
@@ -139,7 +140,10 @@ class ConsumerGroupsTest {
     /** Such are also the tokens of nodes that know no generations. */
     @Test
     void theTokenOfAWatchWithoutAGroupSetsThePositions() {
-        String start = new ScriptedConsumer(c, "n1", EVENTS, new Watch.FromNow()).readFor(1).token().orElseThrow();
+        String start = new ScriptedConsumer(c, "n1", EVENTS, new Watch.FromNow())
+                .readFor(1)
+                .token()
+                .orElseThrow();
         putTwenty("v");
         commit(visit(EVENTS).token);
         commit(start);

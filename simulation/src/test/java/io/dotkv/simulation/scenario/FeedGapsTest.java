@@ -33,23 +33,24 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FeedGapsTest {
     private boolean losesDeltas;
     private boolean losesPulls;
-    private final SimulatedCluster c = SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
-        @Override
-        public Storage client(NodeId caller, NodeId node, Storage storage) {
-            return new ForwardingStorage(storage) {
+    private final SimulatedCluster c =
+            SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
                 @Override
-                public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                    return losesDeltas ? lost() : real.apply(request);
-                }
+                public Storage client(NodeId caller, NodeId node, Storage storage) {
+                    return new ForwardingStorage(storage) {
+                        @Override
+                        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+                            return losesDeltas ? lost() : real.apply(request);
+                        }
 
-                @Override
-                public CompletionStage<Outcome<Integer>> pull(
-                        Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
-                    return losesPulls ? lost() : real.pull(request, taker);
+                        @Override
+                        public CompletionStage<Outcome<Integer>> pull(
+                                Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+                            return losesPulls ? lost() : real.pull(request, taker);
+                        }
+                    };
                 }
-            };
-        }
-    }));
+            }));
     private final ScriptedNode n1 = c.node("n1");
 
     private static <T> CompletionStage<Outcome<T>> lost() {
@@ -104,9 +105,16 @@ class FeedGapsTest {
     @Test
     void statesOtherKeysAndWatchesFromNowDoNotWait() {
         dieWithAGap();
-        assertThat(watch(FeedFilter.Mode.STATES, "k", new Watch.FromBeginning()).readFor(2).isCaughtUp()).isTrue();
-        assertThat(watch(FeedFilter.Mode.EVENTS, "k", new Watch.FromNow()).readFor(2).isCaughtUp()).isTrue();
-        assertThat(watch(FeedFilter.Mode.EVENTS, "other", new Watch.FromBeginning()).readFor(2))
+        assertThat(watch(FeedFilter.Mode.STATES, "k", new Watch.FromBeginning())
+                        .readFor(2)
+                        .isCaughtUp())
+                .isTrue();
+        assertThat(watch(FeedFilter.Mode.EVENTS, "k", new Watch.FromNow())
+                        .readFor(2)
+                        .isCaughtUp())
+                .isTrue();
+        assertThat(watch(FeedFilter.Mode.EVENTS, "other", new Watch.FromBeginning())
+                        .readFor(2))
                 .extracting(FeedBatch::isCaughtUp, FeedBatch::behind)
                 .containsExactly(true, 0);
     }

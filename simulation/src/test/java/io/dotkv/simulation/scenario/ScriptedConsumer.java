@@ -30,14 +30,16 @@ final class ScriptedConsumer implements AutoCloseable {
 
     ScriptedConsumer(SimulatedCluster cluster, String node, FeedFilter filter, Watch.Start start) {
         this.cluster = cluster;
-        this.feed = ((Result.Done<Feed>) cluster.node(node).replication().feeds().open(new Watch(filter, start))).value();
+        this.feed =
+                ((Result.Done<Feed>) cluster.node(node).replication().feeds().open(new Watch(filter, start))).value();
     }
 
     /** Three nodes that keep all writes for ten minutes. */
     static Setup withHistory() {
         StorageSettings usual = Setup.of(3).storage();
         return Setup.of(3)
-                .with(usual.with(usual.replicas().with(new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, 600_000L)), 0))));
+                .with(usual.with(usual.replicas()
+                        .with(new Retention(new TreeMap<>(Map.of(Bytes.EMPTY, 600_000L)), 0))));
     }
 
     FeedBatch next() {

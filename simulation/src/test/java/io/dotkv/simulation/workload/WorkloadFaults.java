@@ -1,6 +1,5 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
@@ -17,6 +16,7 @@ import io.dotkv.storage.assignment.Assignment;
 import io.dotkv.storage.assignment.AssignmentAck;
 import io.dotkv.storage.feed.FeedFilter;
 import io.dotkv.storage.feed.FeedPage;
+import io.dotkv.storage.feed.FeedPosition;
 import io.dotkv.storage.strict.PartitionBallot;
 import io.dotkv.storage.strict.PaxosCall;
 import io.dotkv.storage.strict.PaxosReply;

@@ -1,8 +1,8 @@
 package io.dotkv.launcher.cli.feed;
 
-import io.dotkv.launcher.posix.Inheritance;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.UsageException;
+import io.dotkv.launcher.posix.Inheritance;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.cli.feed;
 
-import java.util.stream.Stream;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.util.Timestamps;
@@ -14,6 +13,7 @@ import io.dotkv.proto.feed.v1.Kind;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Prints changes, one on each line. */
 record ChangePrinter(Console console, Output form, boolean isCloudEvents) {

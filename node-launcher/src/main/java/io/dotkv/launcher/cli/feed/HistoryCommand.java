@@ -82,7 +82,8 @@ public final class HistoryCommand extends ConsoleCommand {
                                     .setRawKey(key.bytes())
                                     .setMode(Mode.EVENTS)
                                     .setFromBeginning(true)
-                                    .setUntilCaughtUp(true), options.timeout())
+                                    .setUntilCaughtUp(true),
+                            options.timeout())
                     .run(response -> {
                         writes += response.getChangesCount();
                         printer.print(response);

@@ -1,9 +1,8 @@
 package io.dotkv.launcher.cli.feed;
 
-import io.dotkv.launcher.cli.format.ExitCode;
-import java.time.Duration;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.DisplayText;
+import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.Endpoint;
@@ -11,6 +10,7 @@ import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.cli.feed;
 
-import io.dotkv.proto.feed.v1.WatchResponse;
 import static io.dotkv.launcher.cli.format.UsageException.refuse;
 
 import com.google.protobuf.Timestamp;
@@ -20,6 +19,7 @@ import io.dotkv.proto.feed.v1.DeleteGroupRequest;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.Mode;
 import io.dotkv.proto.feed.v1.WatchRequest;
+import io.dotkv.proto.feed.v1.WatchResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -90,8 +90,10 @@ public final class WatchCommand extends ConsoleCommand {
     @Option(names = "--delete-group", description = "Forget the group of --group, and do not watch.")
     private boolean deleteGroup;
 
-    @Option(names = "--once", description = "End when all changes up to now are printed, or with exit code 4 when events "
- + "wait for a node that is down for longer than --timeout.")
+    @Option(
+            names = "--once",
+            description = "End when all changes up to now are printed, or with exit code 4 when events "
+                    + "wait for a node that is down for longer than --timeout.")
     private boolean once;
 
     @Option(names = "--cloudevents", description = "Print CloudEvents in JSON, one on each line.")

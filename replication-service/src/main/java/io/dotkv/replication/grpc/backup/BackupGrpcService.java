@@ -15,13 +15,17 @@ import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.backup.SnapshotReader;
+import io.dotkv.replication.feed.AnswerSpace;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.stream.AnswerStream;
+import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.paxos.Result;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 
 /** Offers backups and restores over gRPC. Handlers never block. */
@@ -31,10 +35,12 @@ public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImpl
 
     private final Backups backups;
     private final Clock clock;
+    private final StreamBudget budget;
     private final ReplicationGrpcSettings settings;
     private final Semaphore snapshots = new Semaphore(MAX_SNAPSHOTS);
 
-    public BackupGrpcService(Backups backups, Clock clock, ReplicationGrpcSettings settings) {
+    public BackupGrpcService(Backups backups, Clock clock, StreamBudget budget, ReplicationGrpcSettings settings) {
+        this.budget = budget;
         this.backups = backups;
         this.clock = clock;
         this.settings = settings;
@@ -47,7 +53,7 @@ public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImpl
 
     @Override
     public void readSnapshot(ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> out) {
-        SnapshotStream stream = new SnapshotStream((ServerCallStreamObserver<ReadSnapshotResponse>) out);
+        AnswerStream<ReadSnapshotResponse> stream = new AnswerStream<>(out, budget);
         DotSet since;
         try {
             since = AlgebraCodec.decode(request.getSince());
@@ -63,7 +69,7 @@ public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImpl
                         request.getClusterId(),
                         request.getPartition(),
                         request.getAttempt(),
-                        rows -> stream.send(BackupCodec.encode(rows, since)))
+                        rows -> send(stream, BackupCodec.encode(rows, since)))
                 .whenComplete((result, error) -> {
                     snapshots.release();
                     switch (result) {
@@ -72,6 +78,24 @@ public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImpl
                         case Result.Failed<SnapshotReader.End> failed -> stream.fail(failed.failure());
                         case null -> stream.fail(new Failure(Failure.Reason.INTERNAL, "The snapshot failed: " + error));
                     }
+                });
+    }
+
+    /** Completes when the next rows can be sent, and fails when the stream is over. The storage limits each wait. */
+    private static CompletionStage<?> send(AnswerStream<ReadSnapshotResponse> stream, ReadSnapshotResponse rows) {
+        return stream.space()
+                .reserve(rows.getSerializedSize())
+                .thenCompose(isGranted -> {
+                    if (!isGranted) {
+                        stream.fail(AnswerSpace.refusal("The snapshot"));
+                    }
+                    return stream.send(rows);
+                })
+                .thenAccept(isOpen -> {
+                    if (!isOpen) {
+                        throw new CancellationException("the stream of the snapshot is over");
+                    }
+                    stream.space().release();
                 });
     }
 

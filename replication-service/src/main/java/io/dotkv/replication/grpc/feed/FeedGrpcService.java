@@ -1,11 +1,8 @@
 package io.dotkv.replication.grpc.feed;
 
-import io.dotkv.replication.feed.GroupUser;
-import java.util.function.Function;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.CommitResponse;
 import io.dotkv.proto.feed.v1.DeleteGroupRequest;
@@ -17,51 +14,58 @@ import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.replication.feed.Feed;
 import io.dotkv.replication.feed.Feeds;
+import io.dotkv.replication.feed.GroupUser;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
+import io.dotkv.replication.grpc.stream.AnswerStream;
+import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.paxos.Result;
-import io.grpc.protobuf.StatusProto;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Function;
 
 /** Offers change feeds over gRPC. Handlers never block. */
 public final class FeedGrpcService extends FeedServiceGrpc.FeedServiceImplBase {
     private final Feeds feeds;
     private final Clock clock;
-    private final Scheduler scheduler;
+    private final StreamBudget budget;
     private final ReplicationGrpcSettings settings;
     private final Function<Bytes, GroupUser> users;
 
     /** @param users the caller of the present call, as a user of the consumer group with a name */
-    public FeedGrpcService(Feeds feeds, Clock clock, Scheduler scheduler, ReplicationGrpcSettings settings, Function<Bytes, GroupUser> users) {
+    public FeedGrpcService(
+            Feeds feeds,
+            Clock clock,
+            StreamBudget budget,
+            ReplicationGrpcSettings settings,
+            Function<Bytes, GroupUser> users) {
         this.feeds = feeds;
         this.clock = clock;
-        this.scheduler = scheduler;
+        this.budget = budget;
         this.settings = settings;
         this.users = users;
     }
 
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
+        AnswerStream<WatchResponse> stream = new AnswerStream<>(out, budget);
         try {
             WatchCodec codec = WatchCodec.of(request, users);
-            switch (feeds.open(codec.watch())) {
+            switch (feeds.open(codec.watch(), stream.space())) {
                 case Result.Done<Feed>(Feed feed) ->
                     new WatchSession(
                                     feed,
                                     batch -> codec.encode(batch, clock.wallMillis()),
                                     request.getUntilCaughtUp(),
-                                    (ServerCallStreamObserver<WatchResponse>) out,
-                                    scheduler)
+                                    stream)
                             .begin();
-                case Result.Failed<Feed> failed -> throw new FailureException(failed.failure());
+                case Result.Failed<Feed> failed -> stream.fail(failed.failure());
             }
         } catch (FailureException e) {
-            out.onError(StatusProto.toStatusRuntimeException(e.status()));
+            stream.fail(e.status());
         }
     }
 

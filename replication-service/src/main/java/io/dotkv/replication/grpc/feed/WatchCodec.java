@@ -1,7 +1,5 @@
 package io.dotkv.replication.grpc.feed;
 
-import io.dotkv.replication.feed.GroupUser;
-import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -13,6 +11,7 @@ import io.dotkv.proto.feed.v1.Kind;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.replication.feed.FeedBatch;
+import io.dotkv.replication.feed.GroupUser;
 import io.dotkv.replication.feed.Watch;
 import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.FailureException;
@@ -26,6 +25,7 @@ import io.dotkv.storage.feed.FeedPage;
 import io.dotkv.storage.feed.KeyChange;
 import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the request of a watch, and encodes its answers. */
@@ -83,7 +83,7 @@ record WatchCodec(Watch watch, long sinceMillis) {
                 .setToken(batch.token().orElse(""))
                 .setCaughtUp(batch.isCaughtUp())
                 .setPartitionsBehind(batch.behind())
-.setPartitionsStalled(batch.stalled())
+                .setPartitionsStalled(batch.stalled())
                 .setPartitionsUnavailable(batch.unavailable());
         for (FeedPage page : batch.pages()) {
             int partition = page.partition().number();

@@ -1,0 +1,109 @@
+package io.dotkv.replication.grpc.stream;
+
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.Failure;
+import io.dotkv.replication.feed.AnswerSpace;
+import io.dotkv.replication.grpc.codec.StatusTable;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The answers of one call, each sent when the client has taken the one before. After the end of the call its space
+ * stays held, until the transport has sent or dropped the last answer.
+ *
+ * <p>Any thread. It is made while the handler of the call runs.
+ */
+public final class AnswerStream<T> {
+    private final ServerCallStreamObserver<T> out;
+    private final StreamBudget.Share space;
+    private final Scheduler scheduler;
+    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> taken = CompletableFuture.completedFuture(true);
+    private boolean isOver;
+
+    public AnswerStream(StreamObserver<T> call, StreamBudget budget) {
+        this.out = (ServerCallStreamObserver<T>) call;
+        this.space = budget.new Share();
+        this.scheduler = budget.scheduler();
+        out.setOnReadyHandler(this::wake);
+        out.setOnCancelHandler(this::gone);
+        out.setOnCloseHandler(this::gone);
+    }
+
+    /** To be reserved before an answer is sent, and released when that is taken. */
+    public AnswerSpace space() {
+        return space;
+    }
+
+    /** Completes when no more can be sent. */
+    public CompletionStage<?> over() {
+        return over;
+    }
+
+    /** Completes with true when the next answer can be sent, and with false when the stream is over. */
+    public CompletionStage<Boolean> send(T answer) {
+        CompletableFuture<Boolean> next = new CompletableFuture<>();
+        synchronized (this) {
+            if (isOver) {
+                return CompletableFuture.completedFuture(false);
+            }
+            out.onNext(answer);
+            taken = next;
+        }
+        wake();
+        return next;
+    }
+
+    /** The same, and the stream fails unless the client takes the answer in time. */
+    public CompletionStage<Boolean> send(T answer, long patienceNanos, Failure unread) {
+        CompletableFuture<Boolean> next = send(answer).toCompletableFuture();
+        if (!next.isDone()) {
+            Scheduler.Cancellable patience = scheduler.schedule(() -> fail(unread), patienceNanos);
+            var _ = next.thenRun(patience::cancel);
+        }
+        return next;
+    }
+
+    /** Sends the last answer. */
+    public void finish(T last) {
+        end(() -> {
+            out.onNext(last);
+            out.onCompleted();
+        });
+    }
+
+    public void fail(Failure failure) {
+        fail(StatusTable.of(failure));
+    }
+
+    public void fail(com.google.rpc.Status status) {
+        end(() -> out.onError(StatusProto.toStatusRuntimeException(status)));
+    }
+
+    private void wake() {
+        CompletableFuture<Boolean> last = taken;
+        if (out.isReady()) {
+            last.complete(true);
+        }
+    }
+
+    private void gone() {
+        end(() -> {});
+        space.close();
+    }
+
+    private void end(Runnable tell) {
+        synchronized (this) {
+            if (isOver) {
+                return;
+            }
+            isOver = true;
+            tell.run();
+        }
+        over.complete(true);
+        taken.complete(false);
+    }
+}
