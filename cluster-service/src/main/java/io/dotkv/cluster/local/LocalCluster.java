@@ -259,7 +259,13 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
 
     private CompletionStage<Knowledge> judge(Knowledge newcomer, Member incumbent, Optional<Member> answer) {
         return loop.call(now -> {
-            node.admission().judgeClaim(newcomer.sender(), incumbent, answer);
+            node.admission()
+                    .judgeClaim(
+                            newcomer.sender(),
+                            incumbent,
+                            answer,
+                            node.bootstrap().joined(),
+                            now);
             return completed(node.onExchange(newcomer, now));
         });
     }

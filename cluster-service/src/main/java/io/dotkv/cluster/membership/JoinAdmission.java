@@ -4,9 +4,12 @@ import io.dotkv.cluster.ClusterMessages;
 import io.dotkv.cluster.ClusterPeer.Knowledge;
 import io.dotkv.cluster.Health;
 import io.dotkv.cluster.Member;
+import io.dotkv.cluster.Now;
 import io.dotkv.cluster.PeerRefusedException;
 import io.dotkv.cluster.PeerRefusedException.Reason;
 import io.dotkv.kernel.NodeId;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,9 +19,13 @@ import java.util.Optional;
  */
 public final class JoinAdmission {
     private final MemberTable table;
+    private final long longestDoubtNanos;
+    /** Since when members have not answered where they were, while this node did not probe. */
+    private final Map<NodeId, Long> silentSinceNanos = new HashMap<>();
 
-    JoinAdmission(MemberTable table) {
+    JoinAdmission(MemberTable table, long longestDoubtNanos) {
         this.table = table;
+        this.longestDoubtNanos = longestDoubtNanos;
     }
 
     /** Refuses whoever may not exchange state with this node. */
@@ -94,16 +101,22 @@ public final class JoinAdmission {
      * Refuses the newcomer if the incumbent is alive, or may be.
      *
      * @param answer who answered at the incumbent's address, if anybody did
+     * @param probes whether this node has joined, and so finds out who is dead. If all nodes have restarted at new
+     *     addresses, none has; then the incumbent gets as much time as a suspect
      */
-    public void judgeClaim(Member newcomer, Member incumbent, Optional<Member> answer) {
+    public void judgeClaim(Member newcomer, Member incumbent, Optional<Member> answer, boolean probes, Now now) {
         if (answer.filter(there -> isSame(there, newcomer)).isPresent()) {
             return;
         }
         if (answer.filter(there -> isSame(there, incumbent)).isPresent()) {
+            silentSinceNanos.remove(incumbent.node());
             throw taken(newcomer, incumbent);
         }
+        boolean isOverdue = !probes
+                && now.nanos() - silentSinceNanos.computeIfAbsent(incumbent.node(), _ -> now.nanos())
+                        >= longestDoubtNanos;
         // Also when it is the same instance elsewhere: a copy must not win because its original was busy for a moment.
-        if (incumbent.health() != Health.DEAD) {
+        if (incumbent.health() != Health.DEAD && !isOverdue) {
             throw new PeerRefusedException(
                     Reason.NAME_IN_DOUBT,
                     "the node " + incumbent.node() + " at " + incumbent.clusterAddress()

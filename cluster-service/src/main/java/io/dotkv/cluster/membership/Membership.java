@@ -47,7 +47,10 @@ public final class Membership {
         this.own = new OwnRecord(table, table.own());
         this.tombstones = new Tombstones(settings.exchange().forgetNanos());
         this.merge = new MembershipMerge(table, own, tombstones, detector.localHealth(), dissemination);
-        this.admission = new JoinAdmission(table);
+        this.admission = new JoinAdmission(
+                table,
+                settings.detection().suspicionNanos()
+                        * settings.detection().lifeguard().suspicionFactor());
         this.probing = new Probing(settings, table, detector, admission, merge);
     }
 
