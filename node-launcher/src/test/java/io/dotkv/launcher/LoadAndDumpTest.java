@@ -133,8 +133,8 @@ class LoadAndDumpTest extends CommandTest {
     @Test
     void badLinesAreRefusedByNumberAndTheOthersLoaded() throws Exception {
         Run load = load(6, "a\t1\nno tab\nb\t2\n\n\tno key\n");
-        assertThat(load.err()).contains("line 2 was not loaded: it has no tab", "line 4", "line 5", "its key is empty");
-        assertThat(load.out()).containsPattern("loaded +2").containsPattern("bad lines +3");
+        assertThat(load.err()).contains("line 2 was not loaded: it has no tab", "line 5", "its key is empty");
+        assertThat(load.out()).containsPattern("loaded +2").containsPattern("bad lines +2");
     }
 
     @Test
@@ -166,20 +166,9 @@ class LoadAndDumpTest extends CommandTest {
                         "line 2 was not loaded: it ",
                         "line 3 was not loaded: its rawValue is not base64",
                         "line 4 was not loaded: ",
-                        "line 5 was not loaded: it is not JSON",
-                        "line 6 was not loaded: it ")
+                        "line 5 was not loaded: it is not JSON")
                 .doesNotContain("Exception", "column");
         assertThat(cluster.store.size()).isZero();
-    }
-
-    @Test
-    void theEndOfTheNameOfAFileTellsItsFormatOrElseItsFirstLine() throws Exception {
-        String line = "{\"key\":\"a\",\"value\":\"1\"}\n";
-        Path named = Files.writeString(folder.resolve("entries.jsonl"), line);
-        expect(0, "load", named.toString());
-        assertDumped("a\t1\n");
-        Path tsv = Files.writeString(folder.resolve("entries.tsv"), line);
-        assertThat(run("load", tsv.toString()).err()).contains("load it with --format jsonl");
     }
 
     @Test

@@ -97,7 +97,7 @@ public final class DeleteCommand extends WriteCommand {
         }
         refuse(dryRun, "--dry-run requires --prefix");
         List<BatchItem> items =
-                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing);
+                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
         if (keys.size() != 1) {
             refuse(!context.isEmpty(), "--context applies to one key");
             return new ManyKeys(console, options).delete(items, this::request, write);

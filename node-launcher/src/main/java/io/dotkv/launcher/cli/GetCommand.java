@@ -108,7 +108,7 @@ public final class GetCommand extends ConsoleCommand {
             return new ManyKeys(console, options).getPrefix(ByteString.copyFromUtf8(prefix), full.room(console));
         }
         List<BatchItem> items =
-                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing);
+                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
         return new ManyKeys(console, options).get(items, this::request, full.room(console));
     }
 

@@ -129,7 +129,7 @@ public final class PutCommand extends WriteCommand {
         refuse(!context.isEmpty() || source.isGiven(), "--context and --file apply to one key");
         List<BatchItem> items = pairFile == null
                 ? BatchItem.ofPairs(words, writing)
-                : BatchItem.readPairs(pairFile, console.in(), writing);
+                : BatchItem.readPairs(pairFile, console.in(), writing, console::say);
         return new ManyKeys(console, options).put(items, this::request, write);
     }
 

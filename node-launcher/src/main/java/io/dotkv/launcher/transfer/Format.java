@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
-/** The format of a line. A line ends with a line feed, or with a carriage return and a line feed. */
+/** The format of a line. */
 public enum Format {
     /**
      * JSON: {@code {"key": …, "value": …}} for a key with one plain value and nothing else, {@code {"key": …,
@@ -36,10 +37,11 @@ public enum Format {
             int tab = indexOf(line, '\t');
             if (tab < 0) {
                 throw new BadLine("it has no tab between a key and a value"
-                        + (line.startsWith(BRACE) ? "; if this is JSON Lines, load it with --format jsonl" : ""));
+                        + (line.startsWith(BRACE) ? "; if this is JSON Lines, load it with --format jsonl" : "")
+                        + (!line.startsWith(BRACE) && (indexOf(line, ',') >= 0 || indexOf(line, ';') >= 0)
+                                ? "; if this is CSV, export it with tabs" : ""));
             }
-            int end = line.endsWith(RETURN) ? line.size() - 1 : line.size();
-            return checked(DumpEntry.plain(line.substring(0, tab), List.of(line.substring(tab + 1, end))));
+            return checked(DumpEntry.plain(line.substring(0, tab), List.of(line.substring(tab + 1))));
         }
 
         @Override
@@ -65,14 +67,21 @@ public enum Format {
     private static final ByteString TAB = ByteString.copyFromUtf8("\t");
     private static final ByteString RETURN = ByteString.copyFromUtf8("\r");
     private static final ByteString BRACE = ByteString.copyFromUtf8("{");
+    private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*\"");
     private static final int HEAD = 16;
     private static final int MAX_KEY_BYTES = 4096;
 
     /**
-     * The format of an input: by the end of its name, or else by its first line. One that begins with a brace and has
-     * no tab cannot be key, tab, value.
+     * The format of an input: by its first line that is not empty, or by the end of its name if that line could be of
+     * both formats or of none.
      */
     public static Format of(Path file, BufferedInputStream in) throws IOException {
+        ByteString line = TextInput.firstLine(in);
+        boolean hasTab = indexOf(line, '\t') > 0;
+        boolean isObject = JSON_OBJECT.matcher(line.toStringUtf8()).lookingAt();
+        if (hasTab != isObject) {
+            return hasTab ? TSV : JSONL;
+        }
         String name = file.toString().toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
         if (name.endsWith(".jsonl") || name.endsWith(".ndjson") || name.endsWith(".json")) {
             return JSONL;
@@ -80,8 +89,7 @@ public enum Format {
         if (name.endsWith(".tsv")) {
             return TSV;
         }
-        ByteString line = ByteString.copyFrom(TextInput.firstLine(in));
-        return line.startsWith(BRACE) && (indexOf(line, '\t') < 0 || JSONL.canRead(line)) ? JSONL : TSV;
+        return line.startsWith(BRACE) && (!hasTab || JSONL.canRead(line)) ? JSONL : TSV;
     }
 
     private boolean canRead(ByteString line) {
@@ -92,7 +100,7 @@ public enum Format {
         }
     }
 
-    /** The entry on a line, given without its line feed. */
+    /** The entry on a line, given without its line break. */
     public abstract DumpEntry read(ByteString line) throws BadLine;
 
     /** The line of an entry, without a line feed. */
@@ -108,7 +116,7 @@ public enum Format {
         return entry;
     }
 
-    private static int indexOf(ByteString bytes, char wanted) {
+    static int indexOf(ByteString bytes, char wanted) {
         for (int index = 0; index < bytes.size(); index++) {
             if (bytes.byteAt(index) == wanted) {
                 return index;

@@ -7,6 +7,7 @@ import java.time.Duration;
  * The settings of a load.
  *
  * @param format how entries are written
+ * @param keepsReturns whether a carriage return at the end of a line of tsv belongs to the value
  * @param fromLine the first line to load, from 1; those before it are passed over
  * @param dryRun whether lines are only read and checked, and nothing is sent
  * @param consistency how many replicas must have stored each entry
@@ -16,6 +17,7 @@ import java.time.Duration;
  */
 public record LoadSettings(
         Format format,
+        boolean keepsReturns,
         long fromLine,
         boolean dryRun,
         Consistency consistency,

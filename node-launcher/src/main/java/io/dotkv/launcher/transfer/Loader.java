@@ -33,6 +33,7 @@ public final class Loader {
     final LoadSpread spread;
     final ScheduledExecutorService timer;
     private final LoadWatcher watcher;
+    private final EntryReader entries;
     private final Map<ByteString, Long> linesInFlight = new HashMap<>();
     private long startNanos;
     private long loaded;
@@ -52,6 +53,7 @@ public final class Loader {
         this.spread = new LoadSpread(routes, System.nanoTime());
         this.timer = timer;
         this.watcher = watcher;
+        this.entries = new EntryReader(settings.format(), settings.keepsReturns(), this::warn);
     }
 
     /** Loads the input to its end, or until it is stopped or given up. */
@@ -82,11 +84,13 @@ public final class Loader {
             if (line.cut()) {
                 throw new BadLine("it has more than " + MAX_LINE_BYTES + " bytes");
             }
-            DumpEntry entry = settings.format().read(line.bytes());
-            if (settings.dryRun()) {
+            Optional<DumpEntry> entry = entries.read(line);
+            if (entry.isEmpty()) {
+                skipped();
+            } else if (settings.dryRun()) {
                 checked();
-            } else if (enter(line, entry.key())) {
-                new LoadingEntry(this, line, entry).go();
+            } else if (enter(line, entry.get().key())) {
+                new LoadingEntry(this, line, entry.get()).go();
             }
         } catch (BadLine bad) {
             bad(line, bad.why());
@@ -95,6 +99,14 @@ public final class Loader {
 
     private synchronized void begin(Lines.Line line) {
         nextLine = line.number();
+    }
+
+    private synchronized void warn(String sentence) {
+        watcher.warn(sentence);
+    }
+
+    private synchronized void skipped() {
+        nextLine++;
     }
 
     private synchronized void checked() {

@@ -1,8 +1,8 @@
 package io.dotkv.launcher.transfer;
 
 import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +13,7 @@ import java.util.zip.GZIPInputStream;
 /**
  * The lines of an input that may come from another program. What its first bytes tell is done before anything is taken
  * for an entry: a byte order mark of UTF-8 is left out, what gzip has packed is unpacked, and other packed files and
- * UTF-16 are refused.
+ * UTF-16 are refused. Carriage returns end the lines of an input that has no line feeds.
  */
 public final class TextInput {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -23,6 +23,10 @@ public final class TextInput {
     private static final int ANY = -1;
 
     private static final int MAX_LAYERS = 8;
+    private static final int CTRL_Z = 0x1A;
+
+    /** More than the largest key and value: a dump in tsv has a line feed within so many bytes. */
+    private static final int LONGEST_DUMPED_LINE = 17 << 20;
 
     private TextInput() {}
 
@@ -100,7 +104,7 @@ public final class TextInput {
         byte[] head = in.readNBytes(LONGEST_MARK);
         in.reset();
         return switch (Beginning.of(head)) {
-            case TEXT -> in;
+            case TEXT -> withLineFeeds(in);
             case UTF_8_MARK -> {
                 in.skipNBytes(3);
                 yield of(in, layers + 1);
@@ -117,7 +121,7 @@ public final class TextInput {
 
     private static BadLine packed(String program, String unpack) {
         return new BadLine(
-                "the input is compressed with " + program + ". Unpack it: " + unpack + " FILE | dotkv load -");
+                "the input is compressed with " + program + ". Unpack it: " + unpack + " FILE");
     }
 
     /**
@@ -138,14 +142,78 @@ public final class TextInput {
         }
     }
 
-    /** The first line, or its beginning, without its line feed; the stream is left where it was. */
-    static byte[] firstLine(BufferedInputStream in) throws IOException {
-        in.mark(BUFFER_BYTES);
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int next = in.read(); next >= 0 && next != '\n' && line.size() < BUFFER_BYTES - 1; next = in.read()) {
-            line.write(next);
+    /** The input with line feeds, if carriage returns alone end its lines, as some spreadsheets write them. */
+    private static BufferedInputStream withLineFeeds(BufferedInputStream in) throws IOException {
+        in.mark(LONGEST_DUMPED_LINE);
+        boolean sawTab = false;
+        boolean sawReturn = false;
+        boolean isOneEntry = false;
+        boolean sawMoreEntries = false;
+        int next = 0;
+        for (int count = 0; count < LONGEST_DUMPED_LINE && next >= 0 && next != '\n'; count++) {
+            next = in.read();
+            sawReturn |= next == '\r';
+            sawTab |= !sawReturn && next == '\t';
+            isOneEntry |= sawTab && sawReturn && next > ' ';
+            sawMoreEntries |= sawReturn && next == '\t';
         }
         in.reset();
-        return line.toByteArray();
+        boolean splits = sawReturn && next != '\n' && (sawMoreEntries || !isOneEntry);
+        return splits ? new BufferedInputStream(new ReturnsAsLineFeeds(in), BUFFER_BYTES) : in;
+    }
+
+    private static final class ReturnsAsLineFeeds extends FilterInputStream {
+        ReturnsAsLineFeeds(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read() throws IOException {
+            int next = in.read();
+            return next == '\r' ? '\n' : next;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int count = in.read(bytes, offset, length);
+            for (int index = offset; index < offset + count; index++) {
+                if (bytes[index] == '\r') {
+                    bytes[index] = '\n';
+                }
+            }
+            return count;
+        }
+    }
+
+    /**
+     * Whether a line holds nothing: at most spaces, tabs, its line break and the Ctrl-Z that ends a file of DOS. Spaces
+     * in front of a tab are a key.
+     */
+    public static boolean isEmptyLine(ByteString line) {
+        for (int index = 0; index < line.size(); index++) {
+            byte each = line.byteAt(index);
+            if (each != ' ' && each != '\t' && each != '\r' && each != CTRL_Z) {
+                return false;
+            }
+        }
+        return Format.indexOf(line, '\t') <= 0;
+    }
+
+    /** The first line that is not empty, or its beginning, without its line feed; the stream is left where it was. */
+    static ByteString firstLine(BufferedInputStream in) throws IOException {
+        in.mark(BUFFER_BYTES);
+        ByteString.Output line = ByteString.newOutput();
+        for (int count = 0; count < BUFFER_BYTES; count++) {
+            int next = in.read();
+            if (next == '\n' && isEmptyLine(line.toByteString())) {
+                line.reset();
+            } else if (next < 0 || next == '\n') {
+                break;
+            } else {
+                line.write(next);
+            }
+        }
+        in.reset();
+        return line.toByteString();
     }
 }

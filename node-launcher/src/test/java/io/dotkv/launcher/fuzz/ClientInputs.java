@@ -90,7 +90,7 @@ final class ClientInputs {
             case 0 -> new DurationConverter().convert(text);
             case 1 -> new InstantConverter().convert(text);
             case 2 -> new HostPortConverter().convert(text);
-            default -> BatchItem.readPairs(Path.of("-"), new ByteArrayInputStream(rest(input)), new KeyForm());
+            default -> BatchItem.readPairs(Path.of("-"), new ByteArrayInputStream(rest(input)), new KeyForm(), _ -> {});
         };
     }
 }

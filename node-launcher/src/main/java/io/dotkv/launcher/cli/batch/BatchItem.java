@@ -7,13 +7,17 @@ import com.google.protobuf.ByteString;
 import io.dotkv.launcher.cli.format.FileErrors;
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.KeyForm;
+import io.dotkv.launcher.transfer.BadLine;
+import io.dotkv.launcher.transfer.TextInput;
+import io.dotkv.launcher.transfer.TsvWarnings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * One key of a command. All input is read and checked before anything is sent.
@@ -43,20 +47,28 @@ public record BatchItem(ByteString key, ByteString value) {
     }
 
     /** From a file with one key on each line; {@code -} is standard input. */
-    public static List<BatchItem> readKeys(Path file, InputStream in, KeyForm form) throws IOException {
-        return read(file, in, line -> new BatchItem(form.bytes(line), ByteString.EMPTY));
-    }
-
-    /** From a file with a key, a tab and a value on each line; {@code -} is standard input. */
-    public static List<BatchItem> readPairs(Path file, InputStream in, KeyForm form) throws IOException {
-        return read(file, in, line -> {
-            int tab = line.indexOf('\t');
-            refuse(tab < 0, "there is no tab between key and value");
-            return new BatchItem(form.bytes(line.substring(0, tab)), ByteString.copyFromUtf8(line.substring(tab + 1)));
+    public static List<BatchItem> readKeys(Path file, InputStream in, KeyForm form, Consumer<String> warn) throws IOException {
+        TsvWarnings warnings = new TsvWarnings(warn);
+        return read(file, in, false, (number, line) -> {
+            warnings.lookAtKey(number, ByteString.copyFromUtf8(line));
+            return new BatchItem(form.bytes(line), ByteString.EMPTY);
         });
     }
 
-    private static List<BatchItem> read(Path file, InputStream in, Function<String, BatchItem> parse)
+    /** From a file with a key, a tab and a value on each line; {@code -} is standard input. */
+    public static List<BatchItem> readPairs(Path file, InputStream in, KeyForm form, Consumer<String> warn) throws IOException {
+        TsvWarnings warnings = new TsvWarnings(warn);
+        return read(file, in, true, (number, line) -> {
+            int tab = line.indexOf('\t');
+            refuse(tab < 0, "there is no tab between key and value");
+            String key = line.substring(0, tab);
+            ByteString value = ByteString.copyFromUtf8(line.substring(tab + 1));
+            warnings.look(number, ByteString.copyFromUtf8(key), value);
+            return new BatchItem(form.bytes(key), value);
+        });
+    }
+
+    private static List<BatchItem> read(Path file, InputStream in, boolean hasValues, BiFunction<Integer, String, BatchItem> parse)
             throws IOException {
         ByteString bytes = ByteString.copyFrom(bytes(file, in));
         refuse(bytes.size() > MAX_FILE_BYTES, "the input has more than 16 MiB; split it, or use dotkv load");
@@ -65,12 +77,12 @@ public record BatchItem(ByteString key, ByteString value) {
         int number = 0;
         for (String line : Splitter.onPattern("\r?\n").split(bytes.toStringUtf8())) {
             number++;
-            if (line.isEmpty()) {
+            if (line.isEmpty() || (hasValues && TextInput.isEmptyLine(ByteString.copyFromUtf8(line)))) {
                 continue;
             }
             refuse(number > MAX_LINES, "the input has more than " + MAX_LINES + " lines; split it, or use dotkv load");
             try {
-                items.add(parse.apply(line));
+                items.add(parse.apply(number, line));
             } catch (UsageException wrong) {
                 throw new UsageException("line " + number + ": " + wrong.getMessage());
             }
@@ -80,11 +92,19 @@ public record BatchItem(ByteString key, ByteString value) {
 
     private static byte[] bytes(Path file, InputStream in) throws IOException {
         if (file.toString().equals("-")) {
-            return in.readNBytes(MAX_FILE_BYTES + 1);
+            return text(in);
         }
         FileErrors.reading(file).ifPresent(why -> refuse(true, why));
         try (InputStream content = Files.newInputStream(file)) {
-            return content.readNBytes(MAX_FILE_BYTES + 1);
+            return text(content);
+        }
+    }
+
+    private static byte[] text(InputStream raw) throws IOException {
+        try {
+            return TextInput.of(raw).readNBytes(MAX_FILE_BYTES + 1);
+        } catch (BadLine foreign) {
+            throw new UsageException(foreign.why());
         }
     }
 }

@@ -47,6 +47,12 @@ public final class ProgressLine implements LoadWatcher {
         failedLines.filter(_ -> keptAll).ifPresent(file -> keep(file, line));
     }
 
+    @Override
+    public void warn(String sentence) {
+        clear();
+        console.say(sentence);
+    }
+
     /** A load goes on when its failed lines cannot be kept: what can be loaded is loaded. */
     private void keep(CheckedOutput file, ByteString line) {
         try {

@@ -47,8 +47,9 @@ import picocli.CommandLine.Parameters;
                     + "rawValue in base64. Numbers must be quoted. A line may have the content that read prints "
                     + "instead of a value: siblings, counters, sets, flags and maps.",
             "tsv is raw bytes without escapes: the first tab ends the key; a line feed, or a carriage "
-                    + "return and a line feed, ends the value.",
-            "A byte order mark is ignored and gzip is decompressed; other compressed files and UTF-16 are refused.",
+                    + "return and a line feed, ends the value. A header, quotes and further columns are loaded as they "
+                    + "are, with a warning.",
+            "Empty lines and a byte order mark are ignored and gzip is decompressed; other compressed files and UTF-16 are refused.",
             "Plain values replace those of the key. Data types are made equal to the line: a counter "
                     + "changes by the difference, a set loses elements that the line lacks; types that the line "
                     + "lacks are not changed.",
@@ -73,9 +74,12 @@ public final class LoadCommand extends ConsoleCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "Input format: ${COMPLETION-CANDIDATES}. Default: by the suffix of FILE (.jsonl, "
-                    + ".ndjson, .json; .tsv; also with .gz), else by the first line.")
+            description = "Input format: ${COMPLETION-CANDIDATES}. Default: by the first line, else by the suffix "
+                    + "of FILE (.jsonl, .ndjson, .json; .tsv; also with .gz).")
     private @Nullable Format format;
+
+    @Option(names = "--keep-cr", description = "In tsv, a carriage return at the end of a line belongs to the value.")
+    private boolean keepsReturns;
 
     @Option(
             names = "--in-flight",
@@ -151,6 +155,7 @@ public final class LoadCommand extends ConsoleCommand {
     private int load(LoadFiles files, BufferedInputStream in) throws IOException, InterruptedException {
         LoadSettings settings = new LoadSettings(
                 format == null ? Format.of(file, in) : format,
+                keepsReturns,
                 fromLine,
                 dryRun,
                 level.message(),
