@@ -54,9 +54,13 @@ final class JwtVerifier {
     private IssuerKeys parse(String text) throws IOException {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
         try {
+            JWKSet set = JWKSet.parse(text).toPublicJWKSet();
+            if (set.isEmpty()) {
+                LOG.warn("{} has no public key of a known type (kty), so every JWT is refused.", file);
+            }
             processor.setJWSKeySelector(new JWSVerificationKeySelector<>(
                     Sets.union(JWSAlgorithm.Family.RSA, JWSAlgorithm.Family.EC),
-                    new ImmutableJWKSet<>(JWKSet.parse(text).toPublicJWKSet())));
+                    new ImmutableJWKSet<>(set)));
         } catch (ParseException | RuntimeException e) {
             throw new IOException(file + " is not a JSON Web Key Set", e);
         }
