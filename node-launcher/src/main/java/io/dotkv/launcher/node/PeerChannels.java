@@ -10,8 +10,8 @@ import io.dotkv.wire.identity.Mismatches;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +27,6 @@ import java.util.function.Supplier;
 final class PeerChannels implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 10;
     private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
-    /** More than a round trip between two nodes takes; after a cut has healed a try that it swallowed costs as much. */
-    private static final int CONNECT_TIMEOUT_MILLIS = 250;
 
     /** By address, then by the name of the node; the name is empty if the first caller named none. */
     private final Map<String, Map<String, ManagedChannel>> channels = new LinkedHashMap<>();
@@ -82,9 +80,8 @@ final class PeerChannels implements AutoCloseable {
         // Not forTarget: brackets of an IPv6 address are no part of a target's path.
         return security.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .eventLoopGroup(loops)
-                .channelType(channelType)
+                .channelFactory(new ConnectTimeout().sockets(channelType), InetSocketAddress.class)
                 .directExecutor()
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .maxInboundMessageSize(NodeServer.MAX_MESSAGE_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
