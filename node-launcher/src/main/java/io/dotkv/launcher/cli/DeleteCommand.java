@@ -96,8 +96,9 @@ public final class DeleteCommand extends WriteCommand {
             return deleteAll(prefix);
         }
         refuse(dryRun, "--dry-run requires --prefix");
-        List<BatchItem> items =
-                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
+        List<BatchItem> items = keyFile == null
+                ? BatchItem.ofKeys(keys, writing)
+                : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
         if (keys.size() != 1) {
             refuse(!context.isEmpty(), "--context applies to one key");
             return new ManyKeys(console, options).delete(items, this::request, write);

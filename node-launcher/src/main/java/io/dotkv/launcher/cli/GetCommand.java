@@ -107,8 +107,9 @@ public final class GetCommand extends ConsoleCommand {
             refuse(monotonic || writing.isGiven(), "--monotonic and --raw-key cannot be combined with --prefix");
             return new ManyKeys(console, options).getPrefix(ByteString.copyFromUtf8(prefix), full.room(console));
         }
-        List<BatchItem> items =
-                keyFile == null ? BatchItem.ofKeys(keys, writing) : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
+        List<BatchItem> items = keyFile == null
+                ? BatchItem.ofKeys(keys, writing)
+                : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
         return new ManyKeys(console, options).get(items, this::request, full.room(console));
     }
 

@@ -59,8 +59,7 @@ final class JwtVerifier {
                 LOG.warn("{} has no public key of a known type (kty), so every JWT is refused.", file);
             }
             processor.setJWSKeySelector(new JWSVerificationKeySelector<>(
-                    Sets.union(JWSAlgorithm.Family.RSA, JWSAlgorithm.Family.EC),
-                    new ImmutableJWKSet<>(set)));
+                    Sets.union(JWSAlgorithm.Family.RSA, JWSAlgorithm.Family.EC), new ImmutableJWKSet<>(set)));
         } catch (ParseException | RuntimeException e) {
             throw new IOException(file + " is not a JSON Web Key Set", e);
         }

@@ -39,7 +39,8 @@ public enum Format {
                 throw new BadLine("it has no tab between a key and a value"
                         + (line.startsWith(BRACE) ? "; if this is JSON Lines, load it with --format jsonl" : "")
                         + (!line.startsWith(BRACE) && (indexOf(line, ',') >= 0 || indexOf(line, ';') >= 0)
-                                ? "; if this is CSV, export it with tabs" : ""));
+                                ? "; if this is CSV, export it with tabs"
+                                : ""));
             }
             return checked(DumpEntry.plain(line.substring(0, tab), List.of(line.substring(tab + 1))));
         }

@@ -120,8 +120,7 @@ public final class TextInput {
     }
 
     private static BadLine packed(String program, String unpack) {
-        return new BadLine(
-                "the input is compressed with " + program + ". Unpack it: " + unpack + " FILE");
+        return new BadLine("the input is compressed with " + program + ". Unpack it: " + unpack + " FILE");
     }
 
     /**

@@ -47,7 +47,8 @@ public record BatchItem(ByteString key, ByteString value) {
     }
 
     /** From a file with one key on each line; {@code -} is standard input. */
-    public static List<BatchItem> readKeys(Path file, InputStream in, KeyForm form, Consumer<String> warn) throws IOException {
+    public static List<BatchItem> readKeys(Path file, InputStream in, KeyForm form, Consumer<String> warn)
+            throws IOException {
         TsvWarnings warnings = new TsvWarnings(warn);
         return read(file, in, false, (number, line) -> {
             warnings.lookAtKey(number, ByteString.copyFromUtf8(line));
@@ -56,7 +57,8 @@ public record BatchItem(ByteString key, ByteString value) {
     }
 
     /** From a file with a key, a tab and a value on each line; {@code -} is standard input. */
-    public static List<BatchItem> readPairs(Path file, InputStream in, KeyForm form, Consumer<String> warn) throws IOException {
+    public static List<BatchItem> readPairs(Path file, InputStream in, KeyForm form, Consumer<String> warn)
+            throws IOException {
         TsvWarnings warnings = new TsvWarnings(warn);
         return read(file, in, true, (number, line) -> {
             int tab = line.indexOf('\t');
@@ -68,7 +70,8 @@ public record BatchItem(ByteString key, ByteString value) {
         });
     }
 
-    private static List<BatchItem> read(Path file, InputStream in, boolean hasValues, BiFunction<Integer, String, BatchItem> parse)
+    private static List<BatchItem> read(
+            Path file, InputStream in, boolean hasValues, BiFunction<Integer, String, BatchItem> parse)
             throws IOException {
         ByteString bytes = ByteString.copyFrom(bytes(file, in));
         refuse(bytes.size() > MAX_FILE_BYTES, "the input has more than 16 MiB; split it, or use dotkv load");
