@@ -2,18 +2,27 @@ package io.dotkv.kernel;
 
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A current value of a key, or of a place inside it, with the dot of the event that wrote it. A dot labels at most one
- * leaf, and the leaf of a dot is the same everywhere.
+ * leaf, and the leaf of a dot is the same everywhere, except for its expiry. That is a last-writer-wins register which
+ * lives and dies with the dot.
  *
  * @param dot the event that wrote it
  * @param path the place inside the key; empty for a register
  * @param time when the coordinating replica took the write
  * @param payload the value
  * @param expiresMillis from this wall time on nobody reads it, in milliseconds since 1970; 0 if it does not expire
+ * @param renewal what set the expiry; null if the write itself did
  */
-public record Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis) {
+public record Leaf(
+        Dot dot,
+        Bytes path,
+        HybridTime time,
+        Bytes payload,
+        long expiresMillis,
+        @Nullable Renewal renewal) {
     /** About how much a leaf, a row or a delta takes in memory beside keys, paths and payloads. */
     static final int OVERHEAD_BYTES = 64;
 
@@ -21,9 +30,34 @@ public record Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long exp
     public static final Comparator<Leaf> NEWEST_FIRST =
             Comparator.comparing(Leaf::time).thenComparing(Leaf::dot).reversed();
 
+    /* A node of format 2 passes a leaf on without its renewal, so the expiry decides between two that have none. */
+    private static final Comparator<Leaf> LAST_RENEWED = Comparator.comparing(
+                    Leaf::renewal, Comparator.nullsFirst(Comparator.<Renewal>naturalOrder()))
+            .thenComparingLong(leaf -> leaf.expiresMillis == 0 ? Long.MAX_VALUE : leaf.expiresMillis);
+
+    /** A leaf as it is written. */
+    public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis) {
+        this(dot, path, time, payload, expiresMillis, null);
+    }
+
     /** A leaf that does not expire. */
     public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload) {
         this(dot, path, time, payload, 0);
+    }
+
+    /** The same with another expiry. */
+    public Leaf expiring(long millis, @Nullable Renewal by) {
+        return new Leaf(dot, path, time, payload, millis, by);
+    }
+
+    /** Of two states of the leaf of one dot, the one that was renewed last: commutative, associative, idempotent. */
+    public Leaf join(Leaf other) {
+        return LAST_RENEWED.compare(this, other) >= 0 ? this : other;
+    }
+
+    /** Whether these events include the write and the renewal. */
+    public boolean isWithin(DotSet events) {
+        return events.contains(dot) && (renewal == null || events.contains(renewal.dot()));
     }
 
     public boolean isExpiredAt(long wallMillis) {

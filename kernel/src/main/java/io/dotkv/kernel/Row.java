@@ -2,6 +2,7 @@ package io.dotkv.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -67,6 +68,17 @@ public record Row(List<Leaf> leaves, DotSet context) {
         return this;
     }
 
+    /** Whether the other row has the same dots with the same renewals. Compares no payloads. */
+    public boolean hasLeavesOf(Row other) {
+        boolean isSame = leaves.size() == other.leaves.size();
+        for (int index = 0; isSame && index < leaves.size(); index++) {
+            Leaf mine = leaves.get(index);
+            Leaf theirs = other.leaves.get(index);
+            isSame = mine.dot().equals(theirs.dot()) && Objects.equals(mine.renewal(), theirs.renewal());
+        }
+        return isSame;
+    }
+
     /** The dots of the leaves. */
     public DotSet dots() {
         return dotsOf(leaves);
@@ -115,7 +127,7 @@ public record Row(List<Leaf> leaves, DotSet context) {
 
     /**
      * The row after a change. A leaf stays when the change has it too or does not cover it; a leaf of the change comes
-     * in when it is here already or is not covered here.
+     * in when it is here already or is not covered here. A leaf that both have keeps its later renewal.
      *
      * @param theirs the leaves of the change, in ascending order of dot
      * @param theirContext what the change covers
@@ -136,8 +148,7 @@ public record Row(List<Leaf> leaves, DotSet context) {
             } else if (order > 0) {
                 keepUnlessCovered(theirs.get(their++), cover, joined);
             } else {
-                joined.add(leaves.get(mine++));
-                their++;
+                joined.add(leaves.get(mine++).join(theirs.get(their++)));
             }
         }
         return new Row(joined, context.union(theirContext));

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param placement the placement number that it knows durably: it refuses requests made under an older one
  * @param resume where an interrupted full answer can continue
  * @param fence of a replica without a vote: the epoch of its boot. A donor first refuses all ballots from before
+ * @param joinsRenewals false for a replica of format 2, which keeps the first expiry that it gets for a dot
  */
 public record PartitionClock(
         PartitionId partition,
@@ -32,9 +33,24 @@ public record PartitionClock(
         DotSet unnamed,
         long placement,
         Optional<ResumePoint> resume,
-        long fence) {
+        long fence,
+        boolean joinsRenewals) {
     public PartitionClock {
         promises = List.copyOf(promises);
+    }
+
+    /** The clock of a replica of this format. */
+    public PartitionClock(
+            PartitionId partition,
+            DotSet clock,
+            String replica,
+            boolean voting,
+            List<Promise> promises,
+            DotSet unnamed,
+            long placement,
+            Optional<ResumePoint> resume,
+            long fence) {
+        this(partition, clock, replica, voting, promises, unnamed, placement, resume, fence, true);
     }
 
     /** The clock of a replica without an interrupted answer. */

@@ -6,9 +6,11 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compact binary encoding of the kernel's values, on disk and in context tokens. Every byte sequence decodes to a
@@ -18,7 +20,9 @@ import java.util.List;
  * dot set  varint twice the actors, and one more when there are floors; then varint floors, per floor: varint node, varint boot; per actor: varint node, varint boot, varint number of lengths, the lengths as varints
  *          (lengths of alternating runs in and out of the set, from counter 1 on; the first is 0 if 1 is not in it)
  * row      byte version, varint leaves, per leaf: varint node, varint boot, varint counter, bytes path, 8 bytes time,
- *          bytes payload, in version 2 varint expiry; dot set context; 4 bytes CRC-32C of all before
+ *          bytes payload, from version 2 on varint expiry, in version 3 renewal; dot set context; 4 bytes CRC-32C of all
+ *          before. A row has the lowest version that can hold it
+ * renewal  byte 0; or byte 1, varint node, varint boot, varint counter, 8 bytes time
  * bytes    varint length, the bytes
  * </pre>
  *
@@ -27,6 +31,7 @@ import java.util.List;
 public final class Encoding {
     private static final int ROW_VERSION = 1;
     private static final int EXPIRING_ROW_VERSION = 2;
+    private static final int RENEWED_ROW_VERSION = 3;
     private static final int MAX_ACTORS = 1 << 20;
 
     private Encoding() {}
@@ -79,22 +84,25 @@ public final class Encoding {
     }
 
     public static byte[] encodeRow(Row row) {
-        boolean expires = false;
+        int version = ROW_VERSION;
         int payloads = 0;
         for (Leaf leaf : row.leaves()) {
-            expires |= leaf.expiresMillis() != 0;
+            version = Math.max(version, versionOf(leaf));
             payloads += leaf.payload().length() + leaf.path().length() + 40;
         }
         ByteWriter writer = new ByteWriter(payloads + 16);
-        writer.writeByte(expires ? EXPIRING_ROW_VERSION : ROW_VERSION);
+        writer.writeByte(version);
         writer.writeVarint(row.leaves().size());
         for (Leaf leaf : row.leaves()) {
             writeDot(writer, leaf.dot());
             writer.writeBytes(leaf.path());
             writer.writeLong(leaf.time().packed());
             writer.writeBytes(leaf.payload());
-            if (expires) {
+            if (version >= EXPIRING_ROW_VERSION) {
                 writer.writeVarint(leaf.expiresMillis());
+            }
+            if (version == RENEWED_ROW_VERSION) {
+                writeRenewal(writer, leaf.renewal());
             }
         }
         writeDotSet(writer, row.context());
@@ -102,11 +110,30 @@ public final class Encoding {
         return writer.toByteArray();
     }
 
+    private static int versionOf(Leaf leaf) {
+        if (leaf.renewal() != null) {
+            return RENEWED_ROW_VERSION;
+        }
+        return leaf.expiresMillis() != 0 ? EXPIRING_ROW_VERSION : ROW_VERSION;
+    }
+
+    private static void writeRenewal(ByteWriter writer, @Nullable Renewal renewal) {
+        writer.writeByte(renewal == null ? 0 : 1);
+        if (renewal != null) {
+            writeDot(writer, renewal.dot());
+            writer.writeLong(renewal.time().packed());
+        }
+    }
+
+    private static @Nullable Renewal readRenewal(ByteReader reader) throws MalformedException {
+        return reader.readSize(1) == 0 ? null : new Renewal(readDot(reader), new HybridTime(reader.readLong()));
+    }
+
     /** Decodes a row; a row that is damaged is refused and never taken for another one. */
     public static Row decodeRow(byte[] encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded);
         int version = reader.readByte();
-        if (version != ROW_VERSION && version != EXPIRING_ROW_VERSION) {
+        if (version < ROW_VERSION || version > RENEWED_ROW_VERSION) {
             throw new MalformedException("a row of unknown version " + version);
         }
         int count = reader.readSize(reader.remaining() / 13);
@@ -115,7 +142,10 @@ public final class Encoding {
             Dot dot = readDot(reader);
             Bytes path = reader.readBytes();
             HybridTime time = new HybridTime(reader.readLong());
-            leaves.add(new Leaf(dot, path, time, reader.readBytes(), version == ROW_VERSION ? 0 : reader.readVarint()));
+            Bytes payload = reader.readBytes();
+            long expiresMillis = version >= EXPIRING_ROW_VERSION ? reader.readVarint() : 0;
+            Renewal renewal = version == RENEWED_ROW_VERSION ? readRenewal(reader) : null;
+            leaves.add(new Leaf(dot, path, time, payload, expiresMillis, renewal));
         }
         DotSet context = readDotSet(reader);
         reader.expectEnd();

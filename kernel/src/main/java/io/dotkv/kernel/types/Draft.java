@@ -8,10 +8,13 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Builds the delta of an update at its coordinating replica. Each leaf and each removal takes the actor's next dot:
@@ -36,6 +39,10 @@ public final class Draft {
     private final List<Leaf> made = new ArrayList<>();
     private ExactContext.Dead dead = ExactContext.Dead.NONE;
     private DotSet alsoCovered = DotSet.EMPTY;
+
+    /** A replica takes the dot of each leaf that a delta brings, so an old leaf must come with all that it replaced. */
+    private boolean isWholeRow;
+
     private long next;
     private long expiresMillis;
     private long wallMillis;
@@ -98,22 +105,35 @@ public final class Draft {
         return leaf.isExpiredAt(wallMillis);
     }
 
-    /** Replaces each leaf that has not expired by an equal one with the new expiry. */
-    void renew() throws ImpossibleChangeException {
-        List<Leaf> live = leaves(leaf -> !isExpired(leaf) && !RemoveWinsSet.isRemoval(leaf.path(), leaf.payload()));
-        if (live.isEmpty()) {
-            throw new ImpossibleChangeException("the key has no value");
-        } else if (live.size() > Update.MAX_STEPS) {
-            throw new ImpossibleChangeException("the key has more than " + Update.MAX_STEPS
-                    + " values or elements; write them again with the new expiry");
-        } else if (live.stream().anyMatch(leaf -> Addition.isCounter(leaf.path()))) {
-            throw new ImpossibleChangeException("the key has a counter, whose expiry only its additions set");
+    /** Gives some leaves the new expiry under their dots, and removes others, as one event. */
+    void renew(List<Leaf> renewed, List<Leaf> removed) {
+        remove(ExactContext.seen(among(removed)));
+        HybridTime latest = time;
+        for (Leaf leaf : renewed) {
+            Renewal seen = leaf.renewal();
+            latest = seen != null && seen.time().compareTo(latest) >= 0
+                    ? seen.time().next()
+                    : latest;
         }
-        live.sort(Leaf.NEWEST_FIRST.reversed());
-        for (Leaf leaf : live) {
-            remove(ExactContext.seen(leaf::equals));
-            made.add(new Leaf(new Dot(actor, next - 1), leaf.path(), leaf.time(), leaf.payload(), expiresMillis));
+        Renewal renewal = new Renewal(new Dot(actor, next - 1), latest);
+        ExactContext.Part part = among(renewed);
+        for (List<Leaf> some : List.of(kept, made)) {
+            some.replaceAll(leaf -> part.holds(leaf) ? leaf.expiring(expiresMillis, renewal) : leaf);
         }
+        isWholeRow = true;
+    }
+
+    /** Replaces equal leaves by one with a new dot and the new expiry. */
+    void copy(List<Leaf> equal) {
+        remove(ExactContext.seen(among(equal)));
+        Leaf leaf = equal.getFirst();
+        made.add(new Leaf(new Dot(actor, next - 1), leaf.path(), leaf.time(), leaf.payload(), expiresMillis));
+    }
+
+    private static ExactContext.Part among(List<Leaf> leaves) {
+        Set<Dot> dots = new HashSet<>();
+        leaves.forEach(leaf -> dots.add(leaf.dot()));
+        return leaf -> dots.contains(leaf.dot());
     }
 
     /** Replaces all leaves by those of a backup. */
@@ -143,6 +163,14 @@ public final class Draft {
 
     /** The delta of all steps. */
     public Delta delta() {
+        List<Dot> events = new ArrayList<>();
+        for (long counter = first; counter < next; counter++) {
+            events.add(new Dot(actor, counter));
+        }
+        if (isWholeRow) {
+            return new Delta(
+                    key, leaves(), exported.context().union(alsoCovered).union(DotSet.of(events)), events);
+        }
         replaced.sort(Comparator.comparing(Leaf::dot));
         DotSet spared = Row.dotsOf(kept);
         DotSet covered = switch (dead) {
@@ -150,10 +178,6 @@ public final class Draft {
             case OWN -> DotSet.upTo(actor, first - 1).minus(spared);
             case SEEN -> exported.context().sparing(spared);
         };
-        List<Dot> events = new ArrayList<>();
-        for (long counter = first; counter < next; counter++) {
-            events.add(new Dot(actor, counter));
-        }
         DotSet context = covered.union(alsoCovered).union(Row.dotsOf(replaced)).union(DotSet.of(events));
         return new Delta(key, made, context, events);
     }

@@ -76,7 +76,13 @@ public record Step(Place place, TypeChange change) {
                     DisableWinsFlag.set(draft, place, flag.on());
                 }
             }
-            case TypeChange.Renew renew -> draft.renew();
+            case TypeChange.Renew renew -> {
+                if (renew.inPlace()) {
+                    Renewals.inPlace(draft);
+                } else {
+                    Renewals.byCopy(draft);
+                }
+            }
             case TypeChange.Restore restore -> draft.restore(restore);
             case TypeChange.Clear clear -> draft.remove(ExactContext.seen(Place.at(place.path())));
         }

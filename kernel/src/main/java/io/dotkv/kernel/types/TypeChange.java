@@ -36,8 +36,12 @@ public sealed interface TypeChange {
     /** Removes everything at the place: deletes a register, resets a counter or flag, empties a set or map. */
     record Clear() implements TypeChange {}
 
-    /** Writes all leaves of the key again, with the expiry of the update. */
-    record Renew() implements TypeChange {}
+    /**
+     * Gives all leaves of the key the expiry of the update.
+     *
+     * @param inPlace whether they keep their dots; else they are written again
+     */
+    record Renew(boolean inPlace) implements TypeChange {}
 
     /**
      * Replaces everything under the key by leaves of a backup. They keep their order, times and expiries, and get new

@@ -30,10 +30,20 @@ public record Update(List<Step> steps, long expiresMillis) {
 
     /** Gives everything under a key this expiry; 0 for none. */
     public static Update renewal(long expiresMillis) {
-        return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew())), expiresMillis);
+        return new Update(List.of(new Step(Place.PLAIN, new TypeChange.Renew(true))), expiresMillis);
     }
 
-    /** Whether it writes again what the coordinating replica has. */
+    /** The same for replicas that cannot join renewals: these write the leaves again. */
+    public Update renewingByCopy() {
+        Step copy = new Step(Place.PLAIN, new TypeChange.Renew(false));
+        return new Update(
+                steps.stream()
+                        .map(step -> step.change() instanceof TypeChange.Renew ? copy : step)
+                        .toList(),
+                expiresMillis);
+    }
+
+    /** Whether it changes the expiry of what the coordinating replica has. */
     public boolean isRenewal() {
         return steps.getFirst().change() instanceof TypeChange.Renew;
     }

@@ -8,6 +8,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
@@ -80,7 +81,11 @@ public final class Samples {
         }
         List<Leaf> leaves = new ArrayList<>();
         for (Dot dot : dots) {
-            leaves.add(new Leaf(dot, bytes(random, 3), time(random), bytes(random, 40)));
+            Leaf leaf = new Leaf(dot, bytes(random, 3), time(random), bytes(random, 40));
+            leaves.add(
+                    random.nextInt(4) == 0
+                            ? leaf.expiring(random.nextInt(3), new Renewal(dot(random), time(random)))
+                            : leaf);
         }
         return leaves;
     }

@@ -19,8 +19,7 @@ import picocli.CommandLine.Mixin;
 
 /** The commands that change the expiry of a key. */
 public abstract class ExpireCommand extends WriteCommand {
-    private static final String LIKE_A_PUT =
-            "It writes the contents of the key again, so it conflicts with concurrent writes like a put.";
+    private static final String BESIDE_WRITES = "It writes no value: a concurrent put or delete wins.";
 
     @Mixin
     private KeyArgument key = new KeyArgument();
@@ -59,7 +58,7 @@ public abstract class ExpireCommand extends WriteCommand {
     /** {@code dotkv expire}. */
     @Command(
             name = "expire",
-            description = {"Changes when a key expires.", LIKE_A_PUT})
+            description = {"Changes when a key expires.", BESIDE_WRITES})
     public static final class Change extends ExpireCommand {
         @Mixin
         private ExpiryOptions expiry = new ExpiryOptions();
@@ -80,7 +79,7 @@ public abstract class ExpireCommand extends WriteCommand {
     /** {@code dotkv persist}. */
     @Command(
             name = "persist",
-            description = {"Removes the expiry of a key.", LIKE_A_PUT})
+            description = {"Removes the expiry of a key.", BESIDE_WRITES})
     public static final class Remove extends ExpireCommand {
         public Remove(Console console) {
             super(console);

@@ -48,7 +48,7 @@ final class BlockingReadRepair {
     }
 
     private static boolean saysAll(Row row, Row answer) {
-        return row.dots().equals(answer.dots()) && row.context().containsAll(answer.context());
+        return row.hasLeavesOf(answer) && row.context().containsAll(answer.context());
     }
 
     /**

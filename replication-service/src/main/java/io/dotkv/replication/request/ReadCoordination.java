@@ -223,7 +223,7 @@ final class ReadCoordination {
         Delta delta = null;
         for (int replica = from; replica < to; replica++) {
             Row row = rows[replica];
-            if (row != null && !sameLeaves(row.leaves(), joined.leaves())) {
+            if (row != null && !row.hasLeavesOf(joined)) {
                 delta = delta == null ? repair() : delta;
                 effects.add(new ReadEffect.Repair(replica, delta));
             }
@@ -239,18 +239,6 @@ final class ReadCoordination {
     static Delta repair(Key key, Row joined) {
         List<Dot> events = joined.leaves().stream().map(Leaf::dot).toList();
         return new Delta(key, joined.leaves(), joined.context(), events);
-    }
-
-    private static boolean sameLeaves(List<Leaf> left, List<Leaf> right) {
-        if (left.size() != right.size()) {
-            return false;
-        }
-        for (int index = 0; index < left.size(); index++) {
-            if (!left.get(index).dot().equals(right.get(index).dot())) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private List<ReadEffect> fail(Failure failure) {

@@ -73,13 +73,12 @@ public final class RowCheck {
         GatheredAnswers.<Row>ask(
                 replicas,
                 run.scheduler(),
-                (replica, answered) ->
-                        replica.read(read, outcome -> answered.accept(outcome.map(row -> row.liveAt(liveAtMillis)))),
+                (replica, answered) -> replica.read(read, answered),
                 answers -> taker.accept(GatheredAnswers.done(answers)));
     }
 
     private void judge(Map<NodeId, Row> first, Map<NodeId, Row> second) {
-        RowComparison comparison = RowComparison.of(first, second);
+        RowComparison comparison = RowComparison.of(first, second, liveAtMillis);
         if (!comparison.isDecided() && ++tries < TRIES && run.isWanted().getAsBoolean()) {
             run.mender().hint();
             run.scheduler().schedule(() -> read(again -> judge(first, again)), AGAIN_NANOS);
@@ -107,9 +106,9 @@ public final class RowCheck {
     private static long expiryOf(Dot dot, Map<NodeId, Row> rows) {
         return rows.values().stream()
                 .flatMap(row -> row.leaf(dot).stream())
-                .mapToLong(Leaf::expiresMillis)
-                .max()
-                .orElse(0);
+                .reduce(Leaf::join)
+                .map(Leaf::expiresMillis)
+                .orElse(0L);
     }
 
     private void tell(RowComparison comparison, Map<NodeId, Row> rows) {

@@ -1,14 +1,18 @@
 package io.dotkv.replication.scrub;
 
+import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Determines whether the difference between the rows of one key at several replicas is explained by writes, or is
@@ -23,6 +27,26 @@ import java.util.TreeSet;
  * @param unexplained the leaves, by their dots, each with the different payloads that there are of it
  */
 record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
+    /** Without the leaves that have expired at this wall time in any of the rows: that replica may remove them. */
+    static RowComparison of(Map<NodeId, Row> first, Map<NodeId, Row> second, long liveAtMillis) {
+        Set<Dot> expiring = Stream.concat(first.values().stream(), second.values().stream())
+                .flatMap(row -> row.leaves().stream())
+                .filter(leaf -> leaf.isExpiredAt(liveAtMillis))
+                .map(Leaf::dot)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return of(without(expiring, first), without(expiring, second));
+    }
+
+    private static Map<NodeId, Row> without(Set<Dot> dots, Map<NodeId, Row> rows) {
+        return new TreeMap<>(Maps.transformValues(
+                rows,
+                row -> new Row(
+                        row.leaves().stream()
+                                .filter(leaf -> !dots.contains(leaf.dot()))
+                                .toList(),
+                        row.context())));
+    }
+
     static RowComparison of(Map<NodeId, Row> first, Map<NodeId, Row> second) {
         Map<Dot, Set<Bytes>> unexplained = new TreeMap<>();
         boolean isDecided = true;
@@ -42,10 +66,12 @@ record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
         for (Leaf leaf : later.leaves()) {
             boolean isSaidToBeReplaced =
                     earlier.context().contains(leaf.dot()) && !earlier.dots().contains(leaf.dot());
-            if (isSaidToBeReplaced && hasSeenAll) {
+            // A replica without the renewal may have removed the leaf at its old expiry.
+            boolean canBeJudged = hasSeenAll && leaf.isWithin(earlier.context());
+            if (isSaidToBeReplaced && canBeJudged) {
                 note(leaf, unexplained);
             }
-            isDecided &= hasSeenAll || !isSaidToBeReplaced;
+            isDecided &= canBeJudged || !isSaidToBeReplaced;
         }
         return isDecided;
     }
@@ -55,12 +81,19 @@ record RowComparison(boolean isDecided, Map<Dot, Set<Bytes>> unexplained) {
         for (Row row : rows.values()) {
             for (Leaf leaf : row.leaves()) {
                 Leaf other = known.putIfAbsent(leaf.dot(), leaf);
-                if (other != null && !other.equals(leaf)) {
+                if (other != null && differ(leaf, other)) {
                     note(leaf, unexplained);
                     note(other, unexplained);
                 }
             }
         }
+    }
+
+    /** Different renewals explain different expiries. */
+    private static boolean differ(Leaf one, Leaf other) {
+        return Objects.equals(one.renewal(), other.renewal())
+                ? !one.equals(other)
+                : !one.expiring(0, null).equals(other.expiring(0, null));
     }
 
     private static void note(Leaf leaf, Map<Dot, Set<Bytes>> unexplained) {

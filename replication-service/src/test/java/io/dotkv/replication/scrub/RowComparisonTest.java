@@ -9,6 +9,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import java.util.List;
 import java.util.Map;
@@ -81,5 +82,23 @@ class RowComparisonTest {
         RowComparison comparison = RowComparison.of(first, second);
         assertThat(comparison.isDecided()).isTrue();
         assertThat(comparison.unexplained()).containsOnlyKeys(lost.dot());
+    }
+
+    private static Leaf persisted(Leaf leaf) {
+        return leaf.expiring(0, new Renewal(new Dot(A, 4), new HybridTime(4)));
+    }
+
+    @Test
+    void aRenewalThatOnlyOneHasYetIsNoDamageWhetherTheOldExpiryIsNearOrFar() {
+        Leaf written = leaf(A, 3, "v").expiring(5000, null);
+        Map<NodeId, Row> rows = rows(row(clock(4, 2), persisted(written)), row(clock(3, 2), written));
+        assertThat(RowComparison.of(rows, rows, 4000)).isEqualTo(new RowComparison(true, Map.of()));
+        assertThat(RowComparison.of(rows, rows, 6000)).isEqualTo(new RowComparison(true, Map.of()));
+    }
+
+    @Test
+    void aValueThatWasRemovedWithoutItsRenewalIsNotJudged() {
+        Map<NodeId, Row> rows = rows(row(clock(4, 2), persisted(leaf(A, 3, "v"))), row(clock(3, 2)));
+        assertThat(RowComparison.of(rows, rows, 0)).isEqualTo(new RowComparison(false, Map.of()));
     }
 }

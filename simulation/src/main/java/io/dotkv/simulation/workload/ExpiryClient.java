@@ -15,9 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A client that puts keys with a time to live and reads them, at QUORUM. They are reserved keys, which scans skip. */
+/**
+ * A client that puts keys with a time to live and reads them, at QUORUM, beside one that renews them. They are reserved
+ * keys, which scans skip.
+ */
 public final class ExpiryClient implements CheckedClients {
     private final ClientPorts ports;
+    private final RenewalClient renewals;
     private final List<Written> written = new ArrayList<>();
     private int count;
     private boolean isOver;
@@ -26,10 +30,16 @@ public final class ExpiryClient implements CheckedClients {
 
     public ExpiryClient(ClientPorts ports) {
         this.ports = ports;
+        this.renewals = new RenewalClient(ports);
     }
 
     @Override
     public void begin() {
+        next();
+        renewals.begin();
+    }
+
+    private void next() {
         ports.within(400, () -> {
             if (!isOver && (written.isEmpty() || ports.random().nextInt(4) == 0)) {
                 put();
@@ -41,22 +51,22 @@ public final class ExpiryClient implements CheckedClients {
 
     private void put() {
         String id = "expiring-" + ++count;
-        Written next = new Written(
+        Written put = new Written(
                 new Key(Key.RESERVED.concat(Bytes.utf8(id))),
                 ports.world().time().wallMillis() + ports.random().nextInt(30_000));
-        Mutation<ContextToken> put = new Mutation.Replace<>(
-                Optional.of(Bytes.utf8(id)), Optional.empty(), next.expiresMillis, Mutation.Expected.ANYTHING);
+        Mutation<ContextToken> mutation = new Mutation.Replace<>(
+                Optional.of(Bytes.utf8(id)), Optional.empty(), put.expiresMillis, Mutation.Expected.ANYTHING);
         ports.<WriteResult>call(
                 "put " + id,
                 2_000 * ClientPorts.MILLI,
                 (node, deadlineNanos) -> node.replication()
-                        .write(new Operation.Write(next.key, put, Consistency.QUORUM, id, deadlineNanos)),
+                        .write(new Operation.Write(put.key, mutation, Consistency.QUORUM, id, deadlineNanos)),
                 result -> {
                     if (result.orElse(null) instanceof WriteResult.Applied applied
                             && applied.acknowledgedBy().size() > ports.history().losses()) {
-                        written.add(next);
+                        written.add(put);
                     }
-                    begin();
+                    next();
                 });
     }
 
@@ -74,7 +84,7 @@ public final class ExpiryClient implements CheckedClients {
                                         node.clock().wallMillis());
                             }
                         }),
-                done -> begin());
+                done -> next());
     }
 
     private void check(Written put, boolean isShown, long wallMillis) {
@@ -93,10 +103,11 @@ public final class ExpiryClient implements CheckedClients {
     @Override
     public void end() {
         isOver = true;
+        renewals.end();
     }
 
     @Override
     public CompletableFuture<?> finish(FinalState rest) {
-        return CompletableFuture.completedFuture(true);
+        return renewals.finish(rest);
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.workload;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -8,6 +9,8 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.storage.Mutation;
+import io.dotkv.storage.MutationListener;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.Requests;
@@ -160,6 +163,44 @@ public final class WorkloadFaults {
                 return real.apply(new Requests.Apply(
                         request.placement(),
                         request.delta().expiringAt(expiry == 0 ? 0 : expiry + millis),
+                        request.requestId(),
+                        request.deadlineNanos()));
+            }
+        });
+    }
+
+    /** Each renewal writes its values again. */
+    static FaultHooks renewalsCopy() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public void mutate(Requests.Mutate request, MutationListener listener) {
+                Mutation<DotSet> mutation = request.mutation() instanceof Mutation.Typed<DotSet> typed
+                        ? new Mutation.Typed<>(typed.update().renewingByCopy())
+                        : request.mutation();
+                real.mutate(
+                        new Requests.Mutate(
+                                request.placement(),
+                                request.key(),
+                                mutation,
+                                request.requestId(),
+                                request.deadlineNanos()),
+                        listener);
+            }
+        });
+    }
+
+    /** Replicas confirm the renewals of others, and keep the expiry that they have. */
+    static FaultHooks renewalsAreIgnored() {
+        return inCalls(storage -> new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+                Delta delta = request.delta();
+                List<Leaf> leaves = delta.leaves().stream()
+                        .map(leaf -> leaf.renewal() == null ? leaf : leaf.expiring(1, null))
+                        .toList();
+                return real.apply(new Requests.Apply(
+                        request.placement(),
+                        new Delta(delta.key(), leaves, delta.context(), delta.events(), delta.history()),
                         request.requestId(),
                         request.deadlineNanos()));
             }

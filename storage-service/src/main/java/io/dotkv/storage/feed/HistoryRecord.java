@@ -64,7 +64,7 @@ public record HistoryRecord(KeyChange change, DotSet past) {
     public Delta delta(PartitionId partition, Dot dot, long keepMillis) {
         ByteWriter out = new ByteWriter((int) change.sizeBytes());
         out.writeBytes(change.key().bytes());
-        out.writeBytes(Bytes.wrap(Encoding.encodeRow(change.row())));
+        out.writeBytes(Bytes.wrap(Encoding.encodeRow(withoutRenewals(change.row()))));
         Encoding.writeDot(out, change.dot().orElseThrow());
         out.writeByte(change.isExpiry() ? 1 : 0);
         Encoding.writeDotSet(out, past.minus(change.row().context()));
@@ -75,6 +75,15 @@ public record HistoryRecord(KeyChange change, DotSet past) {
                 Bytes.wrap(out.toByteArray()),
                 change.wallMillis() + keepMillis);
         return new Delta(key(partition, dot.actor(), dot.counter()), List.of(leaf), DotSet.of(dot), List.of(dot));
+    }
+
+    /** A record is never joined, and its payload can move to a replica of format 2. */
+    private static Row withoutRenewals(Row row) {
+        return new Row(
+                row.leaves().stream()
+                        .map(leaf -> leaf.expiring(leaf.expiresMillis(), null))
+                        .toList(),
+                row.context());
     }
 
     public static HistoryRecord decode(Leaf leaf) throws MalformedException {

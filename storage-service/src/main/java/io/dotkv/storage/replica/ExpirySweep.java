@@ -83,7 +83,9 @@ public final class ExpirySweep {
             spent++;
             long againMillis;
             try {
-                againMillis = expire(own, mark.key(), nowMillis, passedMillis);
+                againMillis = mark.millis() == ExpiryIndex.RESTATE && !KeySpace.isGroup(mark.key())
+                        ? restate(own, mark.key())
+                        : expire(own, mark.key(), nowMillis, passedMillis);
             } catch (DamagedRowException e) {
                 onDamage.accept(e.key());
                 againMillis = passedMillis + RETRY_MILLIS;
@@ -91,6 +93,16 @@ public final class ExpirySweep {
             index.move(mark.key(), mark.millis(), againMillis);
         }
         return spent;
+    }
+
+    /** Tells the other replicas what the row has lost. Under a key with a history, each removal is an event already. */
+    private long restate(Actor own, Key key) throws DamagedRowException {
+        if (!history.keeps(key)) {
+            Row row = rows.row(key);
+            spent += (int) (row.weightBytes() / ROW_BYTES);
+            rows.rewrite(own, key, row, row.leaves());
+        }
+        return 0;
     }
 
     /** Returns when to look at the row again if it stays overdue, else 0. */

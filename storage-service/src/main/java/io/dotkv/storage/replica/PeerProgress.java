@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.PeerLag;
+import io.dotkv.storage.replica.store.RenewingPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,17 +41,28 @@ public final class PeerProgress {
 
     private final Deque<Sample> newestFirst = new ArrayDeque<>();
     private final Map<Integer, Peer> peers = new TreeMap<>();
+    private final RenewingPeers renewing;
     private Set<Integer> others = Set.of();
+    private boolean knowsOthers;
     private long beganNanos;
     private boolean began;
 
     /** The own clock at a time. */
     private record Sample(long nanos, DotSet clock) {}
 
+    /** What a peer had at its wall time. */
+    private record Moment(long wallMillis, DotSet clock) {}
+
     private static final class Peer {
         private PartitionClock reported;
         private long reportedNanos;
+
+        /** Its wall time up to which the own replica has all of its events. */
         private long wallMillis;
+
+        /** The next such time, once the own replica has its events. A newer one would keep moving away. */
+        private @Nullable Moment pending;
+
         private long hasAllOfNanos;
         private boolean behind;
         /** The first own clock that the peer is not known to contain. */
@@ -62,9 +74,14 @@ public final class PeerProgress {
         }
     }
 
+    PeerProgress(RenewingPeers renewing) {
+        this.renewing = renewing;
+    }
+
     /** These other nodes hold the partition. Nobody else is listened to. */
     public synchronized void others(Collection<Integer> nodes) {
         others = new TreeSet<>(nodes);
+        knowsOthers = true;
         peers.keySet().retainAll(others);
     }
 
@@ -106,22 +123,38 @@ public final class PeerProgress {
             // It has lost what it had.
             peer.hasAllOfNanos = beganNanos;
             peer.awaited = null;
+            peer.pending = null;
         }
+        renewing.reported(node, theirs.joinsRenewals(), others);
         peer.reported = theirs;
         peer.reportedNanos = nowNanos;
         compare(peer, theirs.clock(), nowNanos);
     }
 
-    /** A peer that has reported its clock has this wall time. */
+    /** A peer had this wall time before it reported its clock. One without a vote may have lost renewals. */
     public synchronized void reportedTime(int node, long wallMillis) {
         Peer peer = peers.get(node);
-        if (peer != null) {
-            peer.wallMillis = wallMillis;
+        if (peer != null && peer.reported.voting() && peer.pending == null) {
+            peer.pending = new Moment(wallMillis, peer.reported.clock());
         }
     }
 
-    /** A wall time that has passed here and for a majority of the replicas; 0 if too few have told theirs. */
-    synchronized long passedMillis(long ownMillis) {
+    /** Whether all other replicas are known to join renewals. */
+    synchronized boolean allJoinRenewals() {
+        return knowsOthers && renewing.include(others);
+    }
+
+    /**
+     * A wall time that has passed here and for a majority of the replicas; 0 if too few have told theirs. The own clock
+     * has all that this majority had then, and so each renewal that a quorum had stored.
+     */
+    synchronized long passedMillis(long ownMillis, DotSet clock) {
+        for (Peer peer : peers.values()) {
+            if (peer.pending != null && clock.containsAll(peer.pending.clock)) {
+                peer.wallMillis = peer.pending.wallMillis;
+                peer.pending = null;
+            }
+        }
         int needed = (others.size() + 1) / 2;
         long[] times = peers.values().stream()
                 .mapToLong(peer -> peer.wallMillis)

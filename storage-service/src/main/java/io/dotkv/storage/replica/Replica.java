@@ -30,6 +30,7 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
+import io.dotkv.storage.replica.store.RenewingPeers;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.strict.PartitionBallot;
 import java.util.List;
@@ -66,6 +67,7 @@ public final class Replica {
     private final Life life;
     private final HistoryWriter history;
     private final ExpirySweep expiry;
+    private final RenewingPeers renewing;
     private final GroupProposer proposer;
     private final ReadView readers;
     private volatile boolean abandoned;
@@ -104,8 +106,9 @@ public final class Replica {
         this.proposer = new GroupProposer(rows);
         HistorySweep excess =
                 new HistorySweep(store, engine, rows, settings.history().partitionBytes());
-        this.maintenance =
-                new ReplicaMaintenance(rows, retirement, log, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess));
+        this.renewing = new RenewingPeers(engine, store.keys());
+        this.maintenance = new ReplicaMaintenance(
+                rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), new PeerProgress(renewing));
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -290,7 +293,8 @@ public final class Replica {
             Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
-        Draft draft = update.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
+        Update understood = maintenance.peers().allJoinRenewals() ? update : update.renewingByCopy();
+        Draft draft = understood.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
         // Concurrent writes can have made a row of a backup larger than the limits.
         if (!update.isRestore()) {
             settings.keyLimits().check(before.leaves(), draft.leaves());
@@ -387,6 +391,7 @@ public final class Replica {
                 && !rows.answers().isChanged()
                 && !catchUp.isVoteChanging()
                 && !life.placement().isChanging()
+                && !renewing.isChanged()
                 && !retired.isChanged()) {
             return false;
         }
@@ -396,6 +401,7 @@ public final class Replica {
         rows.answers().addTo(batch);
         rows.writeIds().addTo(batch, store.keys());
         retired.addTo(batch, store.keys());
+        renewing.addTo(batch, store.keys());
         log.addTo(batch, store.keys(), staging.eventCount());
         catchUp.addTo(batch, store.keys());
         mustSync |= catchUp.isVoteChanging();

@@ -31,7 +31,7 @@ public final class ReplicaMaintenance {
     private final EventLog log;
     private final CatchUp catchUp;
     private final Sweeps sweeps;
-    private final PeerProgress peers = new PeerProgress();
+    private final PeerProgress peers;
     private final DuplicateWrites duplicates;
     private DotSet lastClock = DotSet.EMPTY;
     private int quietTurns;
@@ -46,11 +46,12 @@ public final class ReplicaMaintenance {
     /** What removes data that is too old, and history that is too large. */
     record Sweeps(ExpirySweep expiry, HistorySweep history) {}
 
-    ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, EventLog log, CatchUp catchUp, Sweeps sweeps) {
+    ReplicaMaintenance(RowWriter rows, ActorRetirement retirement, CatchUp catchUp, Sweeps sweeps, PeerProgress peers) {
+        this.peers = peers;
         this.sweeps = sweeps;
         this.rows = rows;
         this.retirement = retirement;
-        this.log = log;
+        this.log = rows.log();
         this.catchUp = catchUp;
         this.duplicates = new DuplicateWrites(rows, peers, sweeps.expiry.history());
     }
@@ -157,7 +158,8 @@ public final class ReplicaMaintenance {
         int spent = rows.staging().isEmpty()
                 ? sweeps.history.sweep(own, events -> peers.confirmed(events).containsAll(events), limit, onDamage)
                 : 0;
-        return spent + sweeps.expiry.sweep(own, wallMillis, peers.passedMillis(wallMillis), limit, onDamage);
+        long passedMillis = peers.passedMillis(wallMillis, rows.clock());
+        return spent + sweeps.expiry.sweep(own, wallMillis, passedMillis, limit, onDamage);
     }
 
     /** A consumer reads the log. Any thread. */

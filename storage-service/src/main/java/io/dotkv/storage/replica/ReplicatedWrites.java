@@ -69,7 +69,7 @@ public final class ReplicatedWrites {
             rows.writeIds().begin(delta, name);
         }
         try {
-            return rows.apply(delta);
+            return rows.apply(delta, name != null);
         } finally {
             rows.writeIds().end();
         }

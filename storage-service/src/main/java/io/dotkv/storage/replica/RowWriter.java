@@ -6,6 +6,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.WriteId;
@@ -75,6 +76,10 @@ final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return log.clock();
     }
 
+    EventLog log() {
+        return log;
+    }
+
     FullAnswers answers() {
         return answers;
     }
@@ -128,21 +133,51 @@ final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
      */
     @Override
     public int apply(Delta delta) throws DamagedRowException {
+        return apply(delta, false);
+    }
+
+    /** @param isWrite whether the delta is that of one write, and not the state of a row */
+    int apply(Delta delta, boolean isWrite) throws DamagedRowException {
         if (!admits(delta)) {
             return -1;
         }
         int before = staging.eventCount();
         if (range != null) {
-            join(delta, range.present.contains(delta.key()) ? row(delta.key()) : Row.EMPTY);
+            joinForeign(delta, range.present.contains(delta.key()) ? row(delta.key()) : Row.EMPTY, isWrite);
         } else if (overwritesUnread(delta)) {
             enterClock(delta);
             writes.unsettle(delta.key());
             staging.overwrite(delta.key(), new Row(delta.leaves(), delta.context()).strip(clock()));
         } else {
-            join(delta, row(delta.key()));
+            joinForeign(delta, row(delta.key()), isWrite);
         }
         notePuts(delta);
         return staging.eventCount() - before;
+    }
+
+    /**
+     * A replica that missed a renewal removes the leaf at its old expiry, without an event. No pull would tell that to
+     * the replicas that keep it. So wherever a renewed leaf meets its removal, the row is written again as an event.
+     */
+    private void joinForeign(Delta delta, Row before, boolean isWrite) {
+        DotSet known = clock();
+        Row after = join(delta, before);
+        if (losesRenewal(delta.leaves(), after, known)
+                || (!isWrite && losesRenewal(before.leaves(), after, DotSet.EMPTY))) {
+            staging.restate(delta.key());
+        }
+    }
+
+    private static boolean losesRenewal(List<Leaf> leaves, Row after, DotSet except) {
+        for (Leaf leaf : leaves) {
+            Renewal renewal = leaf.renewal();
+            if (renewal != null
+                    && !except.contains(renewal.dot())
+                    && after.leaf(leaf.dot()).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

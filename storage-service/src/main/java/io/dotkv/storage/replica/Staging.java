@@ -27,6 +27,7 @@ final class Staging {
     private final Map<Key, Change> changes = new LinkedHashMap<>();
     private final List<Event> events = new ArrayList<>();
     private final List<Event> named = new ArrayList<>();
+    private final List<Key> restated = new ArrayList<>();
     private long newBytes;
 
     /** An event, the key it was for, and the name by which it was asked for. */
@@ -48,7 +49,7 @@ final class Staging {
     }
 
     boolean isEmpty() {
-        return changes.isEmpty() && events.isEmpty() && named.isEmpty();
+        return changes.isEmpty() && events.isEmpty() && named.isEmpty() && restated.isEmpty();
     }
 
     /** The row that a key will have, or null when it is not changed. */
@@ -78,6 +79,11 @@ final class Staging {
     /** The name of an event that has a record without one. */
     void name(Dot dot, Key key, WriteId name) {
         named.add(new Event(dot, key, name));
+    }
+
+    /** Marks a row, durably with this batch, that is to be written again as an event. */
+    void restate(Key key) {
+        restated.add(key);
     }
 
     /** Changes a row that is at present so, in the engine or here. */
@@ -184,6 +190,7 @@ final class Staging {
             long before = change.before == null ? 0 : ExpiryIndex.dueMillis(key, change.before);
             expiries.move(key, before, ExpiryIndex.dueMillis(key, change.after));
         });
+        restated.forEach(key -> expiries.move(key, 0, ExpiryIndex.RESTATE));
         expiries.addTo(batch);
         events.forEach(event -> addRecord(batch, keys, event));
         for (Event event : named) {
@@ -222,5 +229,6 @@ final class Staging {
         changes.clear();
         events.clear();
         named.clear();
+        restated.clear();
     }
 }

@@ -9,6 +9,9 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.PartitionClock;
 import io.dotkv.storage.PeerLag;
+import io.dotkv.storage.engine.MemoryEngine;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.RenewingPeers;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,10 +20,31 @@ class PeerProgressTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Actor ACTOR = new Actor(1, 1);
 
-    private final PeerProgress peers = new PeerProgress();
+    private final PeerProgress peers = progress();
 
     PeerProgressTest() {
         peers.others(List.of(2));
+    }
+
+    private static PeerProgress progress() {
+        return new PeerProgress(new RenewingPeers(new MemoryEngine(), new EngineKeys(new PartitionId(0))));
+    }
+
+    @Test
+    void theTimeOfAPeerCountsWhenItsEventsAreHereAlsoIfItIsAlwaysAhead() {
+        for (int turn = 1; turn <= 3; turn++) {
+            peers.reported(2, clock(10L * turn), turn * SECOND);
+            peers.reportedTime(2, 1000L * turn);
+        }
+        assertThat(peers.passedMillis(9000, clock(9).clock())).isZero();
+        assertThat(peers.passedMillis(9000, clock(29).clock())).isEqualTo(1000);
+    }
+
+    @Test
+    void theTimeOfAPeerWithoutAVoteDoesNotCount() {
+        peers.reported(2, new PartitionClock(new PartitionId(0), DotSet.EMPTY, "new/1", false, List.of()), SECOND);
+        peers.reportedTime(2, 1000);
+        assertThat(peers.passedMillis(9000, clock(9).clock())).isZero();
     }
 
     @Test
@@ -101,7 +125,7 @@ class PeerProgressTest {
     void theAgeIsNeverLessThanTheTrueOneAndAtMostASecondMoreWhenThePeerGetsWritesInOrder() {
         RandomSource random = new SeededRandom(11);
         for (int round = 0; round < 300; round++) {
-            PeerProgress clocks = new PeerProgress();
+            PeerProgress clocks = progress();
             clocks.others(List.of(2));
             List<Long> writtenNanos = new ArrayList<>();
             long theirs = 0;

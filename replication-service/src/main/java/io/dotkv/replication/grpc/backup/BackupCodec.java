@@ -43,7 +43,7 @@ final class BackupCodec {
     static ReadSnapshotResponse encode(List<KeyedRow> rows, DotSet since) {
         ReadSnapshotResponse.Builder message = ReadSnapshotResponse.newBuilder();
         for (KeyedRow keyed : rows) {
-            boolean isKnown = keyed.row().leaves().stream().allMatch(leaf -> since.contains(leaf.dot()));
+            boolean isKnown = keyed.row().leaves().stream().allMatch(leaf -> leaf.isWithin(since));
             BackupRow.Builder row = BackupRow.newBuilder()
                     .setKey(AlgebraCodec.encode(keyed.key().bytes()))
                     .setAbridged(isKnown);

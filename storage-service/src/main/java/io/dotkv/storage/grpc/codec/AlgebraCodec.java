@@ -11,6 +11,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -210,13 +211,18 @@ public final class AlgebraCodec {
     }
 
     public static io.dotkv.proto.storage.v1.Leaf encode(Leaf leaf) {
-        return io.dotkv.proto.storage.v1.Leaf.newBuilder()
+        var message = io.dotkv.proto.storage.v1.Leaf.newBuilder()
                 .setDot(encode(leaf.dot()))
                 .setPath(encode(leaf.path()))
                 .setTime(leaf.time().packed())
                 .setPayload(encode(leaf.payload()))
-                .setExpiresMillis(leaf.expiresMillis())
-                .build();
+                .setExpiresMillis(leaf.expiresMillis());
+        Renewal renewal = leaf.renewal();
+        if (renewal != null) {
+            message.setRenewedBy(encode(renewal.dot()))
+                    .setRenewedTime(renewal.time().packed());
+        }
+        return message.build();
     }
 
     public static List<Leaf> decodeLeaves(List<io.dotkv.proto.storage.v1.Leaf> messages) throws MalformedException {
@@ -227,7 +233,10 @@ public final class AlgebraCodec {
                     decode(leaf.getPath()),
                     new HybridTime(leaf.getTime()),
                     decode(leaf.getPayload()),
-                    millis(leaf.getExpiresMillis())));
+                    millis(leaf.getExpiresMillis()),
+                    leaf.hasRenewedBy()
+                            ? new Renewal(decode(leaf.getRenewedBy()), new HybridTime(leaf.getRenewedTime()))
+                            : null));
         }
         return leaves;
     }

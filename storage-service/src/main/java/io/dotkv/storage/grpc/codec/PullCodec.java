@@ -71,6 +71,7 @@ public final class PullCodec {
                 .setVoting(clock.voting())
                 .setPlacement(clock.placement())
                 .setFence(clock.fence())
+                .setJoinsRenewals(clock.joinsRenewals())
                 .addAllPromises(clock.promises().stream().map(PullCodec::encode).toList());
         if (!clock.unnamed().isEmpty()) {
             message.setUnnamed(AlgebraCodec.encode(clock.unnamed()));
@@ -113,7 +114,8 @@ public final class PullCodec {
                 clock.hasUnnamed() ? AlgebraCodec.decode(clock.getUnnamed()) : DotSet.EMPTY,
                 StorageRequestCodec.placement(clock.getPlacement()),
                 clock.hasResume() ? Optional.of(decode(clock.getResume())) : Optional.empty(),
-                clock.getFence());
+                clock.getFence(),
+                clock.getJoinsRenewals());
     }
 
     private static PartitionClock.ResumePoint decode(ResumePoint point) throws MalformedException {

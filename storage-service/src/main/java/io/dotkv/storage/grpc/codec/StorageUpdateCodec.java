@@ -39,7 +39,7 @@ final class StorageUpdateCodec {
             case TypeChange.Remove remove -> message.setRemove(AlgebraCodec.encode(remove.element()));
             case TypeChange.Switch flag -> message.setSwitchOn(flag.on());
             case TypeChange.Clear clear -> message.setClear(true);
-            case TypeChange.Renew renew -> message.setRenew(true);
+            case TypeChange.Renew renew -> message.setRenew(true).setInPlace(renew.inPlace());
             case TypeChange.Restore restore ->
                 message.setRestore(AlgebraCodec.encode(new Row(restore.leaves(), restore.seen())));
         }
@@ -81,7 +81,7 @@ final class StorageUpdateCodec {
             case ADD -> new TypeChange.Add(AlgebraCodec.decode(step.getAdd()));
             case REMOVE -> new TypeChange.Remove(AlgebraCodec.decode(step.getRemove()));
             case SWITCH_ON -> new TypeChange.Switch(step.getSwitchOn());
-            case RENEW -> new TypeChange.Renew();
+            case RENEW -> new TypeChange.Renew(step.getInPlace());
             case RESTORE ->
                 new TypeChange.Restore(
                         new Row(AlgebraCodec.decodeLeaves(step.getRestore().getLeavesList()), DotSet.EMPTY).leaves(),

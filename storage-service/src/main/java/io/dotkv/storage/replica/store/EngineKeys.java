@@ -33,6 +33,7 @@ import java.util.Optional;
  * 13                        placement number under which the replica was made, and the newest that it knows
  * 14                        how far a full answer to a pull was applied
  * 15 time, key              mark of a row in which something is due then
+ * 16                        nodes whose replicas join renewals
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
@@ -54,6 +55,7 @@ public final class EngineKeys {
     private static final byte PLACEMENT = 13;
     private static final byte RESUME = 14;
     private static final byte DUE = 15;
+    private static final byte RENEWING = 16;
     private static final byte FIRST_OF_STORAGE = (byte) 0xf0;
     private static final int LOG_BYTES = HEADER + 16;
 
@@ -190,6 +192,10 @@ public final class EngineKeys {
 
     byte[] placement() {
         return place(PLACEMENT, 0).array();
+    }
+
+    byte[] renewing() {
+        return place(RENEWING, 0).array();
     }
 
     public byte[] resume() {

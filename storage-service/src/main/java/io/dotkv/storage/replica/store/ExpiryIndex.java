@@ -23,6 +23,9 @@ public final class ExpiryIndex {
     /** A leaf stays so long after its expiry, for nodes whose clocks are behind. */
     public static final long GRACE_MILLIS = 10_000;
 
+    /** The time of the mark of a row that has lost a renewed leaf, which other replicas may still have. */
+    public static final long RESTATE = 1;
+
     private final EngineKeys keys;
     private final View view;
     private Engine.Batch staged = new Engine.Batch();

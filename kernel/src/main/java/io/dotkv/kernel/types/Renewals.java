@@ -1,0 +1,65 @@
+package io.dotkv.kernel.types;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Leaf;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The mutators that give everything under a key a new expiry. Expired leaves and the marks of removals keep theirs.
+ *
+ * <p>Leaves that differ only in dot and expiry are copies of one write. Both mutators leave one of them.
+ *
+ * <p>The laws and their reasons: {@code docs/decisions/0044-renewals.md}.
+ */
+final class Renewals {
+    private Renewals() {}
+
+    /** What the copies of a leaf have in common. */
+    private record Write(Bytes path, HybridTime time, Bytes payload) {}
+
+    /**
+     * The leaves keep their dots, so whatever covers them also ends their renewals. Of copies the highest dot stays:
+     * concurrent renewals then never remove all of them.
+     */
+    static void inPlace(Draft draft) throws ImpossibleChangeException {
+        List<Leaf> renewed = new ArrayList<>();
+        List<Leaf> redundant = new ArrayList<>();
+        for (List<Leaf> copies : renewable(draft)) {
+            renewed.add(copies.getLast());
+            redundant.addAll(copies.subList(0, copies.size() - 1));
+        }
+        draft.renew(renewed, redundant);
+    }
+
+    /** Each write gets a new dot, which no concurrent delete covers. Replicas of format 2 understand only this. */
+    static void byCopy(Draft draft) throws ImpossibleChangeException {
+        List<List<Leaf>> writes = renewable(draft);
+        // The new dots must keep the order of leaves with equal times.
+        writes.sort((one, other) -> Leaf.NEWEST_FIRST.compare(other.getLast(), one.getLast()));
+        writes.forEach(draft::copy);
+    }
+
+    /** The copies of each write, in ascending order of dot. */
+    private static List<List<Leaf>> renewable(Draft draft) throws ImpossibleChangeException {
+        Map<Write, List<Leaf>> writes = new LinkedHashMap<>();
+        for (Leaf leaf : draft.leaves()) {
+            if (!draft.isExpired(leaf) && !RemoveWinsSet.isRemoval(leaf.path(), leaf.payload())) {
+                writes.computeIfAbsent(new Write(leaf.path(), leaf.time(), leaf.payload()), _ -> new ArrayList<>())
+                        .add(leaf);
+            }
+        }
+        if (writes.isEmpty()) {
+            throw new ImpossibleChangeException("the key has no value");
+        } else if (writes.size() > Update.MAX_STEPS) {
+            throw new ImpossibleChangeException("the key has more than " + Update.MAX_STEPS
+                    + " values or elements; write them again with the new expiry");
+        } else if (writes.keySet().stream().anyMatch(write -> Addition.isCounter(write.path))) {
+            throw new ImpossibleChangeException("the key has a counter, whose expiry only its additions set");
+        }
+        return new ArrayList<>(writes.values());
+    }
+}
