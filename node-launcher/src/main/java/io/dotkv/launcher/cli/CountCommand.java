@@ -11,9 +11,11 @@ import io.dotkv.launcher.cli.format.KeyProgress;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.PrefixOption;
 import io.dotkv.launcher.cli.option.RangeOptions;
+import io.dotkv.launcher.cli.option.StrictOption;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.transfer.KeyScan;
+import io.dotkv.launcher.transfer.StrictKeyScan;
 import io.dotkv.proto.replication.v1.Form;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -25,10 +27,14 @@ import picocli.CommandLine.Option;
         name = "count",
         description = {
             "Counts the keys of the whole cluster, by plain values and data types.",
-            "It reads all keys page by page. The pages are not one consistent snapshot."
+            "It reads all keys page by page. The pages are not one consistent snapshot.",
+            "Strict keys are counted only with --strict."
         },
         footer = "%n--output raw prints the number only, without separators.")
 public final class CountCommand extends ConsoleCommand {
+    @Mixin
+    private StrictOption strict = new StrictOption();
+
     @Mixin
     private PrefixOption prefix = new PrefixOption();
 
@@ -54,9 +60,12 @@ public final class CountCommand extends ConsoleCommand {
         try (Client client = options.open()) {
             long keys;
             try (KeyProgress progress = new KeyProgress(console, "counted")) {
-                keys = new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW)
-                        .within(range.start(), range.end(), false)
-                        .count(limit == 0 ? Long.MAX_VALUE : limit, progress::show);
+                long most = limit == 0 ? Long.MAX_VALUE : limit;
+                keys = strict.isGiven()
+                        ? new StrictKeyScan(client, prefix.bytes()).count(most, progress::show)
+                        : new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW)
+                                .within(range.start(), range.end(), false)
+                                .count(most, progress::show);
             }
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of((Object) Map.of("keys", keys)));

@@ -11,6 +11,7 @@ import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.OtherKeySpace;
 import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.FullOption;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -131,16 +133,16 @@ public final class GetCommand extends ConsoleCommand {
                 case RAW -> raw(response);
                 case TABLE -> table(key, response);
             }
-            return verdict(key, response);
+            return verdict(key, response, () -> OtherKeySpace.strictHint(client, request.getRawKey()));
         }
     }
 
-    private int verdict(String key, GetResponse response) {
+    private int verdict(String key, GetResponse response, Supplier<String> hint) {
         return switch (response.getValuesCount()) {
             case 0 -> {
                 console.say(
                         response.getTypesCount() == 0
-                                ? key + " has no value: it was never written, was deleted, or has expired."
+                                ? key + " has no value: it was never written, was deleted, or has expired." + hint.get()
                                 : key + " has no plain value, but " + types(response) + ": write \"dotkv read " + key
                                         + "\".");
                 yield ExitCode.NOT_FOUND;

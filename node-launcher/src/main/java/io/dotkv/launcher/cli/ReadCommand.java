@@ -7,6 +7,7 @@ import io.dotkv.launcher.cli.format.ContentLines;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.OtherKeySpace;
 import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.FullOption;
@@ -68,9 +69,10 @@ public final class ReadCommand extends ConsoleCommand {
             if (response.getPresence() == Presence.FOUND) {
                 return ExitCode.OK;
             }
+            console.say(key + " has nothing: it was never written, was deleted, or has expired."
+                    + OtherKeySpace.strictHint(client, key.bytes()));
+            return ExitCode.NOT_FOUND;
         }
-        console.say(key + " has nothing: it was never written, was deleted, or has expired.");
-        return ExitCode.NOT_FOUND;
     }
 
     private void raw(ByteString value) {

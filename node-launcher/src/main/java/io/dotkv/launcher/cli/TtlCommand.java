@@ -8,6 +8,7 @@ import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.OtherKeySpace;
 import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.option.CallOptions;
 import io.dotkv.launcher.cli.option.KeyArgument;
@@ -63,10 +64,11 @@ public final class TtlCommand extends ConsoleCommand {
                             .setConsistency(options.consistency())
                             .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
                             .build());
-        }
-        if (response.getPresence() != Presence.FOUND) {
-            console.say(key + " has nothing: it was never written, was deleted, or has expired.");
-            return ExitCode.NOT_FOUND;
+            if (response.getPresence() != Presence.FOUND) {
+                console.say(key + " has nothing: it was never written, was deleted, or has expired."
+                        + OtherKeySpace.strictHint(client, key.bytes()));
+                return ExitCode.NOT_FOUND;
+            }
         }
         Map<String, Timestamp> parts = new LinkedHashMap<>();
         collect(response.getContent(), "", parts);

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 
 /** A route that makes one unary call per operation. */
 final class UnaryRoute implements Route {
-    private record Call(Kind kind, Duration timeout, Ended ended) {}
+    record Call(Kind kind, Duration timeout, Ended ended) {}
 
     private final Endpoint endpoint;
     private final Channel channel;
@@ -43,7 +43,7 @@ final class UnaryRoute implements Route {
         }
     }
 
-    private <Q, R> void make(
+    <Q, R> void make(
             Call call, MethodDescriptor<Q, R> method, Q request, BiConsumer<PipelineResponse.Builder, R> into) {
         SentMark mark = new SentMark();
         CallOptions options = CallOptions.DEFAULT

@@ -102,6 +102,7 @@ final class AccessTable {
     }
 
     private void strictKeys() {
+        rule(READ, StrictServiceGrpc.getScanMethod(), (request, check) -> check.read(request.getPrefixBytes()));
         rule(READ, StrictServiceGrpc.getGetMethod(), (request, check) -> check.read(request.getKeyBytes()));
         rule(
                 WRITE,

@@ -3,10 +3,12 @@ package io.dotkv.launcher.transfer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.dotkv.proto.replication.v1.Content;
+import io.dotkv.proto.replication.v1.DataType;
 import io.dotkv.proto.replication.v1.Expiry;
 import io.dotkv.proto.replication.v1.MapValue;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.RegisterValues;
+import io.dotkv.storage.strict.KeySpace;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,21 @@ public record DumpEntry(ByteString key, Content content) {
         return bytes.isValidUtf8()
                 ? RegisterValue.newBuilder().setValueBytes(bytes).build()
                 : RegisterValue.newBuilder().setRawValue(bytes).build();
+    }
+
+    /** The same, whose newest plain value expires. */
+    DumpEntry expiringAt(Timestamp time) {
+        Expiry.Builder expiry = Expiry.newBuilder().setType(DataType.REGISTER).setExpiresAt(time);
+        return new DumpEntry(key, content.toBuilder().addExpiries(expiry).build());
+    }
+
+    /** Refuses what a strict key cannot hold. */
+    void checkStrict() throws BadLine {
+        if (!key.isValidUtf8() || key.size() > KeySpace.MAX_KEY_BYTES) {
+            throw new BadLine("a strict key is text of up to " + KeySpace.MAX_KEY_BYTES + " bytes");
+        } else if (hasTypes() || plainValues().size() != 1) {
+            throw new BadLine("a strict key has one value, and no siblings or data types");
+        }
     }
 
     /** The plain values, newest first. */

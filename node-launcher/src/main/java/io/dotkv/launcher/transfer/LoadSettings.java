@@ -10,6 +10,7 @@ import java.time.Duration;
  * @param keepsReturns whether a carriage return at the end of a line of tsv belongs to the value
  * @param fromLine the first line to load, from 1; those before it are passed over
  * @param dryRun whether lines are only read and checked, and nothing is sent
+ * @param isStrict whether entries become strict keys
  * @param consistency how many replicas must have stored each entry
  * @param inFlight how many entries wait for an answer at once; each is held in memory
  * @param attempt for how long one try of one operation may take
@@ -20,6 +21,7 @@ public record LoadSettings(
         boolean keepsReturns,
         long fromLine,
         boolean dryRun,
+        boolean isStrict,
         Consistency consistency,
         int inFlight,
         Duration attempt,

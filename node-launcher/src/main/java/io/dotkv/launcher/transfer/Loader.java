@@ -85,6 +85,9 @@ public final class Loader {
                 throw new BadLine("it has more than " + MAX_LINE_BYTES + " bytes");
             }
             Optional<DumpEntry> entry = entries.read(line);
+            if (entry.isPresent() && settings.isStrict()) {
+                entry.get().checkStrict();
+            }
             if (entry.isEmpty()) {
                 skipped();
             } else if (settings.dryRun()) {

@@ -33,7 +33,7 @@ final class LoadingEntry implements Route.Ended {
         this.loader = loader;
         this.line = line;
         this.entry = entry;
-        this.steps = new LoadingSteps(entry, loader.settings.consistency());
+        this.steps = new LoadingSteps(entry, loader.settings);
     }
 
     /** Begins the next operation, or tells that there is none. */
@@ -80,9 +80,11 @@ final class LoadingEntry implements Route.Ended {
         loader.failed(line, entry, verdict, failure.reason() + ": " + failure.sentence());
     }
 
-    /** A put without a context meets a precondition only where no cluster has formed yet, and that passes. */
+    /** A key that is full stays so. Any other precondition is a cluster that has not formed yet, and that passes. */
     private static boolean isFinal(CallFailed failure) {
-        return failure.verdict() == RetryDecision.REFUSED && failure.code() != Status.Code.FAILED_PRECONDITION;
+        return failure.verdict() == RetryDecision.REFUSED
+                && (failure.code() != Status.Code.FAILED_PRECONDITION
+                        || failure.reason().equals("CHANGE_IMPOSSIBLE"));
     }
 
     private long pauseMillis(CallFailed failure) {

@@ -1,6 +1,9 @@
 package io.dotkv.launcher.transfer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DataType;
@@ -25,11 +28,13 @@ import java.util.stream.IntStream;
 final class LoadingSteps {
     private final DumpEntry entry;
     private final Consistency consistency;
+    private final boolean isStrict;
     private final Deque<PipelineRequest> next = new ArrayDeque<>();
 
-    LoadingSteps(DumpEntry entry, Consistency consistency) {
+    LoadingSteps(DumpEntry entry, LoadSettings settings) {
         this.entry = entry;
-        this.consistency = consistency;
+        this.consistency = settings.consistency();
+        this.isStrict = settings.isStrict();
         List<ByteString> values = entry.plainValues();
         if (values.size() == 1) {
             next.add(put(0, ""));
@@ -77,7 +82,7 @@ final class LoadingSteps {
         ByteString value = entry.plainValues().get(position);
         entry.content().getExpiriesList().stream()
                 .filter(expiry -> expiry.getType() == DataType.REGISTER && expiry.getPosition() == position)
-                .forEach(expiry -> put.setExpiresAt(expiry.getExpiresAt()));
+                .forEach(expiry -> expire(put, expiry.getExpiresAt()));
         return PipelineRequest.newBuilder()
                 .setPut(put.setRawKey(entry.key())
                         .setRawValue(value)
@@ -85,6 +90,15 @@ final class LoadingSteps {
                         .setConsistency(consistency)
                         .setRequestId(requestId()))
                 .build();
+    }
+
+    /** A strict key takes only a time to live. It is fixed here, because all attempts must be the same write. */
+    private void expire(PutRequest.Builder put, Timestamp time) {
+        if (isStrict) {
+            put.setTtl(Durations.fromMillis(Math.max(1, Timestamps.toMillis(time) - System.currentTimeMillis())));
+        } else {
+            put.setExpiresAt(time);
+        }
     }
 
     private static String requestId() {

@@ -122,7 +122,7 @@ public final class PendingTransaction extends Timers.Alarm {
         } else if (nowNanos - heldUntilNanos < 0 || mayBeApplied()) {
             retry(new PaxosAttempt.Retry("too few replicas can be reached", Optional.empty()));
         } else {
-            fail(FailureMessages.tooFew(call.subject(), candidates, candidates.writes(), candidates.reachable()));
+            fail(FailureMessages.noMajority(call.subject(), candidates));
         }
     }
 

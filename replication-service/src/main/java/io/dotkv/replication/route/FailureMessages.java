@@ -111,6 +111,15 @@ public final class FailureMessages {
                         + ". Retry when more of them are back, or use a lower consistency level.");
     }
 
+    /** For strict keys, which have no other level. */
+    public static Failure noMajority(String subject, Candidates candidates) {
+        return new Failure(
+                Reason.TOO_FEW_REPLICAS,
+                subject + " was not done: it needs a majority of the replicas " + names(candidates.nodes()) + ", and "
+                        + count(candidates.which(candidates.reachable()))
+                        + " can be reached. Retry when more of them are back.");
+    }
+
     public static Failure readFailed(String subject, Candidates candidates, AckTracker answers, String last) {
         return new Failure(
                 Reason.TOO_FEW_REPLICAS,

@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
         name = "strict",
         description = {
             "Reads and writes linearizable keys, with compare-and-set.",
-            "They are separate from the keys of put and get, and always need a majority of their replicas."
+            "They are separate from the keys of put and get, and always need a majority of their replicas.",
+            "scan, count, dump, load and watch work on them with --strict."
         })
 public final class StrictCommand implements Runnable {
     /** With its subcommands. */

@@ -6,6 +6,7 @@ import io.dotkv.launcher.cli.format.ConsoleCommand;
 import io.dotkv.launcher.cli.format.DisplayText;
 import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.format.Json;
+import io.dotkv.launcher.cli.format.OtherKeySpace;
 import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.cli.option.OutputOption;
@@ -59,7 +60,8 @@ final class StrictGetCommand extends ConsoleCommand {
                 case TABLE -> rows(entry, new Table()).printTo(console.out());
             }
             if (entry.getVersion() == 0) {
-                console.say("the strict key " + DisplayText.line(key) + " has no value.");
+                console.say("the strict key " + DisplayText.line(key) + " has no value."
+                        + OtherKeySpace.ordinaryHint(client, entry.getKeyBytes()));
                 return ExitCode.NOT_FOUND;
             }
             return ExitCode.OK;

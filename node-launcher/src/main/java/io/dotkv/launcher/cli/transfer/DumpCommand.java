@@ -10,6 +10,7 @@ import io.dotkv.launcher.cli.format.ExitCode;
 import io.dotkv.launcher.cli.option.ClientOptions;
 import io.dotkv.launcher.cli.option.LevelOption;
 import io.dotkv.launcher.cli.option.PrefixOption;
+import io.dotkv.launcher.cli.option.StrictOption;
 import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Channels;
 import io.dotkv.launcher.client.Client;
@@ -19,6 +20,7 @@ import io.dotkv.launcher.transfer.DumpEntry;
 import io.dotkv.launcher.transfer.EntrySource;
 import io.dotkv.launcher.transfer.Format;
 import io.dotkv.launcher.transfer.LocalScan;
+import io.dotkv.launcher.transfer.StrictKeyScan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Option;
             "jsonl holds everything: counters, sets, flags, maps and siblings.",
             "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
                     + "tab in the key, a line break anywhere) is skipped, counted and reported.",
-            "Pages are read one after the other and are not one consistent snapshot."
+            "Pages are read one after the other and are not one consistent snapshot.",
+            "Strict keys are written only with --strict, without their versions. Load them with --strict."
         },
         exitCodeList = {
             "0:everything was written",
@@ -95,6 +98,9 @@ public final class DumpCommand extends ConsoleCommand {
     private int pageSize = 1000;
 
     @Mixin
+    private StrictOption strict = new StrictOption();
+
+    @Mixin
     private LevelOption level = new LevelOption();
 
     @Mixin
@@ -113,9 +119,7 @@ public final class DumpCommand extends ConsoleCommand {
             return ExitCode.REFUSED;
         }
         try (Client client = local ? options.openOne(options.only("--local looks at one node")) : options.open()) {
-            EntrySource source = local
-                    ? new LocalScan(client, prefix.bytes(), pageSize)
-                    : new ClusterScan(client, level.message(), prefix.bytes(), pageSize, Channels.MAX_ANSWER_BYTES);
+            EntrySource source = source(client);
             while (source.hasNext()) {
                 for (DumpEntry entry : source.nextPage()) {
                     entries++;
@@ -128,6 +132,15 @@ public final class DumpCommand extends ConsoleCommand {
             throw failure;
         }
         return finish();
+    }
+
+    private EntrySource source(Client client) {
+        if (strict.isGiven()) {
+            return new StrictKeyScan(client, prefix.bytes()).inPagesOf(pageSize);
+        }
+        return local
+                ? new LocalScan(client, prefix.bytes(), pageSize)
+                : new ClusterScan(client, level.message(), prefix.bytes(), pageSize, Channels.MAX_ANSWER_BYTES);
     }
 
     private void write(DumpEntry entry) throws IOException {

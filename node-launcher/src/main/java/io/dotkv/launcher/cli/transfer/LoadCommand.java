@@ -12,8 +12,10 @@ import io.dotkv.launcher.cli.option.DurationConverter;
 import io.dotkv.launcher.cli.option.EndpointOption;
 import io.dotkv.launcher.cli.option.LevelOption;
 import io.dotkv.launcher.cli.option.OutputOption;
+import io.dotkv.launcher.cli.option.StrictOption;
 import io.dotkv.launcher.client.Channels;
 import io.dotkv.launcher.client.Route;
+import io.dotkv.launcher.client.StrictRoute;
 import io.dotkv.launcher.output.CheckedOutput;
 import io.dotkv.launcher.output.Interruption;
 import io.dotkv.launcher.transfer.BadLine;
@@ -56,6 +58,7 @@ import picocli.CommandLine.Parameters;
             "Each write is retried with the same request id until it is acknowledged or --patience "
                     + "expires. Of several entries with one key the last wins. A load can be repeated without harm, "
                     + "but not beside others that change the same counters.",
+            "With --strict each line becomes a strict key, and has one plain value.",
             "Ctrl-C stops it and prints the --from-line to continue with."
         },
         footer = "%n--output raw prints the number of loaded entries.",
@@ -118,6 +121,9 @@ public final class LoadCommand extends ConsoleCommand {
     private boolean dryRun;
 
     @Mixin
+    private StrictOption strict = new StrictOption();
+
+    @Mixin
     private LevelOption level = new LevelOption();
 
     @Mixin
@@ -158,6 +164,7 @@ public final class LoadCommand extends ConsoleCommand {
                 keepsReturns,
                 fromLine,
                 dryRun,
+                strict.isGiven(),
                 level.message(),
                 inFlight,
                 timeout,
@@ -167,8 +174,9 @@ public final class LoadCommand extends ConsoleCommand {
         ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines);
         LoadReport report;
         try (Channels channels = new Channels(endpoint.credentials().read())) {
-            List<Route> routes =
-                    endpoint.all().stream().map(each -> path.to(each, channels)).toList();
+            List<Route> routes = endpoint.all().stream()
+                    .map(each -> settings.isStrict() ? new StrictRoute(each, channels) : path.to(each, channels))
+                    .toList();
             Loader loader = new Loader(settings, routes, channels.loop(), progress);
             Interruption interruption = Interruption.showing(() -> interrupt(loader, progress));
             report = loader.load(in);

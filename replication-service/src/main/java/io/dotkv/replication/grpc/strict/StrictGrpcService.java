@@ -7,6 +7,7 @@ import io.dotkv.proto.strict.v1.BatchRequest;
 import io.dotkv.proto.strict.v1.BatchResponse;
 import io.dotkv.proto.strict.v1.DeleteRequest;
 import io.dotkv.proto.strict.v1.DeleteResponse;
+import io.dotkv.proto.strict.v1.Entry;
 import io.dotkv.proto.strict.v1.ExpireRequest;
 import io.dotkv.proto.strict.v1.ExpireResponse;
 import io.dotkv.proto.strict.v1.GetRequest;
@@ -17,12 +18,15 @@ import io.dotkv.proto.strict.v1.NextRequest;
 import io.dotkv.proto.strict.v1.NextResponse;
 import io.dotkv.proto.strict.v1.PutRequest;
 import io.dotkv.proto.strict.v1.PutResponse;
+import io.dotkv.proto.strict.v1.ScanRequest;
+import io.dotkv.proto.strict.v1.ScanResponse;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.strict.Sequences;
 import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.replication.strict.StrictScan;
 import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Transaction;
@@ -33,14 +37,18 @@ import java.util.function.Function;
 /** Offers strict keys and sequences over gRPC. Handlers never block. */
 public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImplBase {
     private static final int MAX_NUMBERS = 1_000_000;
+    private static final int DEFAULT_GROUPS = 256;
+    private static final int MAX_GROUPS = 1_000;
 
     private final StrictKeys keys;
+    private final StrictScan scans;
     private final Sequences sequences;
     private final Clock clock;
     private final ReplicationGrpcSettings settings;
 
-    public StrictGrpcService(StrictKeys keys, Clock clock, ReplicationGrpcSettings settings) {
+    public StrictGrpcService(StrictKeys keys, StrictScan scans, Clock clock, ReplicationGrpcSettings settings) {
         this.keys = keys;
+        this.scans = scans;
         this.sequences = new Sequences(keys);
         this.clock = clock;
         this.settings = settings;
@@ -133,6 +141,32 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
                         .setFirst(block.first())
                         .setLast(block.last())
                         .build());
+    }
+
+    @Override
+    public void scan(ScanRequest request, StreamObserver<ScanResponse> out) {
+        Rpcs.read(
+                out,
+                () -> {
+                    RequestCheck check = new RequestCheck("The scan of strict keys");
+                    Bytes prefix = check.value("prefix", request.getPrefixBytes(), KeySpace.MAX_KEY_BYTES);
+                    int groups = check.atMost("page_size", request.getPageSize(), MAX_GROUPS);
+                    check.passed();
+                    return scans.page(
+                            prefix, request.getPageToken(), groups == 0 ? DEFAULT_GROUPS : groups, deadlineNanos());
+                },
+                page -> {
+                    ScanResponse.Builder response = ScanResponse.newBuilder()
+                            .setNextPageToken(page.next().orElse(""));
+                    page.entries().forEach((key, value) -> {
+                        Entry entry = TransactionCodec.entry(key, value);
+                        response.addEntries(
+                                request.getKeysOnly()
+                                        ? entry.toBuilder().clearValueForm().build()
+                                        : entry);
+                    });
+                    return response.build();
+                });
     }
 
     private <T> void write(

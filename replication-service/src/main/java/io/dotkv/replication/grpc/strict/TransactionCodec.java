@@ -189,17 +189,21 @@ public final class TransactionCodec {
 
     /** A key of a group as a message, also if it has no value. */
     public static Entry entry(Group group, Bytes key) {
-        Entry.Builder message = Entry.newBuilder()
-                .setKeyBytes(ReplicationAnswerCodec.share(key))
-                .setVersion(0);
-        group.entry(key).ifPresent(entry -> {
-            ByteString value = ReplicationAnswerCodec.share(entry.value());
-            (value.isValidUtf8() ? message.setValueBytes(value) : message.setRawValue(value))
-                    .setVersion(entry.version());
-            if (entry.ttlMillis() != 0) {
-                message.setTtl(TimeCodec.duration(entry.ttlMillis()));
-            }
-        });
+        return group.entry(key)
+                .map(entry -> entry(key, entry))
+                .orElseGet(() -> Entry.newBuilder()
+                        .setKeyBytes(ReplicationAnswerCodec.share(key))
+                        .setVersion(0)
+                        .build());
+    }
+
+    static Entry entry(Bytes key, Group.Entry entry) {
+        Entry.Builder message = Entry.newBuilder().setKeyBytes(ReplicationAnswerCodec.share(key));
+        ByteString value = ReplicationAnswerCodec.share(entry.value());
+        (value.isValidUtf8() ? message.setValueBytes(value) : message.setRawValue(value)).setVersion(entry.version());
+        if (entry.ttlMillis() != 0) {
+            message.setTtl(TimeCodec.duration(entry.ttlMillis()));
+        }
         return message.build();
     }
 }
