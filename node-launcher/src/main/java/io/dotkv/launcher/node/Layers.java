@@ -44,7 +44,6 @@ import io.dotkv.replication.grpc.strict.LockGrpcService;
 import io.dotkv.replication.grpc.strict.StrictGrpcService;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.ports.ReplicationSettings;
-import io.dotkv.replication.strict.StrictScan;
 import io.dotkv.storage.Storage;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.MemoryEngine;
@@ -323,7 +322,7 @@ final class Layers {
         CoordinatorHeader header = new CoordinatorHeader(settings.name().name(), ports.clock(), ports.scheduler());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);
         services.add(() -> ServerInterceptors.intercept(service, header, layout));
-        services.add(new StrictGrpcService(local.strict(), new StrictScan(local.strict(), local), ports.clock(), rpcs));
+        services.add(new StrictGrpcService(local.strict(), local, ports.clock(), rpcs));
         services.add(new LockGrpcService(local.strict(), ports.clock(), rpcs));
         addStreamingServices(local, rpcs);
     }

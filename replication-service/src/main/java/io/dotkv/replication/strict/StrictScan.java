@@ -79,9 +79,9 @@ public final class StrictScan {
         List<Bytes> ranges = groupPrefixes(prefix).stream()
                 .filter(range -> after.get().startsWith(range) || after.get().compareTo(range) < 0)
                 .toList();
-        Paging paging = new Paging(topology, prefix, after.get(), groups, deadlineNanos);
+        Paging paging = new Paging(topology, prefix, groups, deadlineNanos);
         return Result.then(
-                paging.list(ranges),
+                paging.list(ranges, after.get()),
                 listed -> Result.then(
                         paging.read(Lists.partition(paging.found, READS_AT_ONCE)),
                         read -> Result.done(new Page(paging.entries, paging.end.map(tokens::seal)))));
@@ -105,7 +105,6 @@ public final class StrictScan {
     private final class Paging {
         private final Topology topology;
         private final Bytes prefix;
-        private final Bytes after;
         private final int groups;
         private final long deadlineNanos;
         private final List<Key> found = new ArrayList<>();
@@ -115,15 +114,14 @@ public final class StrictScan {
         /** The name of the last group, if more can follow. */
         private Optional<Bytes> end = Optional.empty();
 
-        Paging(Topology topology, Bytes prefix, Bytes after, int groups, long deadlineNanos) {
+        Paging(Topology topology, Bytes prefix, int groups, long deadlineNanos) {
             this.topology = topology;
             this.prefix = prefix;
-            this.after = after;
             this.groups = groups;
             this.deadlineNanos = deadlineNanos;
         }
 
-        CompletionStage<Result<Boolean>> list(List<Bytes> ranges) {
+        CompletionStage<Result<Boolean>> list(List<Bytes> ranges, Bytes after) {
             if (ranges.isEmpty() || end.isPresent()) {
                 return Result.done(true);
             } else if (found.size() == groups) {
@@ -144,7 +142,7 @@ public final class StrictScan {
                 case ScanResult.Failed(Failure failure) -> Result.refused(withoutLevels(failure));
                 case ScanResult.Scanned page -> {
                     take(scan, page);
-                    yield list(ranges.subList(1, ranges.size()));
+                    yield list(ranges.subList(1, ranges.size()), after);
                 }
             });
         }

@@ -21,6 +21,7 @@ import io.dotkv.proto.strict.v1.PutResponse;
 import io.dotkv.proto.strict.v1.ScanRequest;
 import io.dotkv.proto.strict.v1.ScanResponse;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.replication.Replication;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.RequestCheck;
@@ -46,9 +47,9 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
     private final Clock clock;
     private final ReplicationGrpcSettings settings;
 
-    public StrictGrpcService(StrictKeys keys, StrictScan scans, Clock clock, ReplicationGrpcSettings settings) {
+    public StrictGrpcService(StrictKeys keys, Replication rows, Clock clock, ReplicationGrpcSettings settings) {
         this.keys = keys;
-        this.scans = scans;
+        this.scans = new StrictScan(keys, rows);
         this.sequences = new Sequences(keys);
         this.clock = clock;
         this.settings = settings;
