@@ -1,9 +1,12 @@
 package io.dotkv.storage.rocksdb;
 
+import com.google.common.math.LongMath;
+import java.math.RoundingMode;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
@@ -17,16 +20,31 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
     /** So much of a memtable for a filter of its keys: a search for a key that is not there then costs no walk. */
     private static final double MEMTABLE_BLOOM_SHARE = 0.02;
 
+    /** A block that exceeds a shard of the cache is read anew for each use, and a block is as large as its row. */
+    private static final long MIN_SHARD_BYTES = 32 << 20;
+
+    private static final int MAX_SHARD_BITS = 6;
+
+    /** Data that is read once, as by a scan, does not displace filters and indexes from this share of the cache. */
+    private static final double HIGH_PRIORITY_SHARE = 0.5;
+
     static RocksResources of(RocksSettings settings) {
         // Memtables are charged to the cache, so that one number bounds both; it must have room for them beside the
         // blocks.
-        Cache cache = new LRUCache(settings.blockCacheBytes() + settings.memtableBytes());
+        long cacheBytes = settings.blockCacheBytes() + settings.memtableBytes();
+        int shardBits = LongMath.log2(Math.max(1, cacheBytes / MIN_SHARD_BYTES), RoundingMode.FLOOR);
+        Cache cache = new LRUCache(cacheBytes, Math.min(shardBits, MAX_SHARD_BITS), false, HIGH_PRIORITY_SHARE);
         BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
         WriteBufferManager writeBuffers = new WriteBufferManager(settings.memtableBytes(), cache);
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setFilterPolicy(filter)
+                // In blocks of 4 kB, so that a miss of the cache costs the same for any number of keys.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(6);
         Options options = new Options()
