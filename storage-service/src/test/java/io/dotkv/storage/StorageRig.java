@@ -80,7 +80,7 @@ public final class StorageRig implements AutoCloseable {
         this.node = node;
     }
 
-    static StorageSettings settings(StorageSettings.Durability durability) {
+    public static StorageSettings settings(StorageSettings.Durability durability) {
         return new StorageSettings(
                 new StorageSettings.Threads(2, 2),
                 new ShardSettings(durability == StorageSettings.Durability.SYNC, 1000, 8L << 20, Duration.ofMinutes(1)),

@@ -10,15 +10,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.local.StorageSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class StorageScanTest {
@@ -65,6 +72,55 @@ class StorageScanTest {
         for (int limit : new int[] {1, 7, 200, 1000}) {
             assertThat(pages("", limit, Set.of())).isEqualTo(keys);
         }
+    }
+
+    /** The next page begins at any key of the previous one, as after a merge with the pages of other storages. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachPageShowsWhatWasWrittenAndDeletedSinceThePreviousOne(boolean isReverse) {
+        ann.with(StorageRig.settings(StorageSettings.Durability.PERIODIC)).restart();
+        Random random = new Random(1);
+        ScanRange range = new ScanRange(Bytes.utf8("a2"), Bytes.utf8("a8"), isReverse);
+        SortedSet<Key> model = new TreeSet<>(range.order());
+        Bytes[] places = {Bytes.EMPTY, Bytes.EMPTY};
+        for (int round = 0; round < 600; round++) {
+            for (int change = random.nextInt(round % 40 == 0 ? 60 : 4); change > 0; change--) {
+                String key = (random.nextInt(5) == 0 ? "b" : "a") + random.nextInt(100);
+                if (random.nextInt(3) == 0) {
+                    ann.done(deleting(key));
+                    model.remove(Key.of(key));
+                } else {
+                    ann.put(key, random.nextInt(100) == 0 ? "v".repeat(600_000) : "v");
+                    model.add(Key.of(key));
+                }
+            }
+            int scan = random.nextInt(places.length);
+            Bytes after = places[scan];
+            int limit = 1 + random.nextInt(6);
+            List<Key> expected = model.stream()
+                    .filter(key -> range.contains(key) && range.precedes(after, key.bytes()))
+                    .toList();
+
+            RowPage page = done(
+                    ann.storage().scan(new Requests.Scan(1, after, Bytes.utf8("a"), limit, Set.of(), soon(), range)));
+
+            List<Key> shown = page.rows().stream().map(RowPage.KeyedRow::key).toList();
+            assertThat(shown).as("round %d", round).isEqualTo(page.last() ? expected : expected.subList(0, limit));
+            places[scan] = page.last()
+                    ? Bytes.EMPTY
+                    : shown.get(random.nextBoolean() ? limit - 1 : random.nextInt(limit))
+                            .bytes();
+        }
+    }
+
+    @Test
+    void theEstimateOfKeysCountsNeitherDeletedOnesNorLogRecordsNorRequestIds() {
+        for (int number = 0; number < 20; number++) {
+            ann.done(StorageRig.putting("key " + number, "v", Optional.empty(), "request " + number));
+            ann.done(deleting("key " + (number - 1)));
+        }
+
+        assertThat(done(ann.storage().describe()).keysEstimate()).isOne();
     }
 
     @Test

@@ -45,9 +45,6 @@ public interface Engine extends View, AutoCloseable {
      */
     boolean isStalled();
 
-    /** About how many entries there are. */
-    long estimateEntries();
-
     /**
      * Whether a part of what is stored was found to be unreadable, so that the engine is to be rebuilt when it is
      * opened next.
@@ -102,6 +99,7 @@ public interface Engine extends View, AutoCloseable {
     /** Changes that are carried out together, in order. */
     final class Batch implements Changes {
         private final List<Consumer<Changes>> changes;
+        private long freedBytes;
 
         public Batch() {
             this(new ArrayList<>());
@@ -124,6 +122,15 @@ public interface Engine extends View, AutoCloseable {
         @Override
         public void deleteRange(byte[] from, byte[] to) {
             changes.add(map -> map.deleteRange(from, to));
+        }
+
+        /** Notes that its changes delete values of this size, so that the engine can give back their space. */
+        public void frees(long bytes) {
+            freedBytes += bytes;
+        }
+
+        public long freedBytes() {
+            return freedBytes;
         }
 
         public boolean isEmpty() {

@@ -51,11 +51,6 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
-    public long estimateEntries() {
-        return engine.estimateEntries();
-    }
-
-    @Override
     public boolean isDamaged() {
         return engine.isDamaged();
     }

@@ -80,11 +80,6 @@ public final class MemoryEngine implements Engine {
     }
 
     @Override
-    public synchronized long estimateEntries() {
-        return tree.size();
-    }
-
-    @Override
     public long diskBytes() {
         return 0;
     }

@@ -57,6 +57,7 @@ final class SnapshotReads {
     private final AtomicInteger pulls = new AtomicInteger();
     private final AtomicInteger scans = new AtomicInteger();
     private final AtomicInteger digests = new AtomicInteger();
+    private final ScanBookmarks bookmarks = new ScanBookmarks();
     private final Quarantine quarantine;
     private final ReleasedReplicas released;
 
@@ -88,17 +89,20 @@ final class SnapshotReads {
         }
         CompletableFuture<Outcome<RowPage>> answer = new CompletableFuture<>();
         Span span = Span.current();
+        List<Replica> wanted = wanted(state, request);
+        Scanner scanner = new Scanner(request, wanted, bookmarks);
         Function<List<ShardSnapshot>, CompletionStage<Outcome<RowPage>>> page = frozen -> {
             try (var _ = span.enter()) {
-                return readers.answer(
-                        () -> answer.isCancelled() ? Outcome.refused(state.expired()) : page(state, frozen, request));
+                return readers.answer(() -> answer.isCancelled()
+                        ? Outcome.refused(state.expired())
+                        : page(state, frozen, request, scanner));
             }
         };
         var _ = limited(
                         state,
                         scans,
                         "too many scans run at once on this node",
-                        () -> withSnapshots(state, wanted(state, request), page))
+                        () -> withSnapshots(state, wanted, page))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         answer.complete(done);
@@ -147,7 +151,8 @@ final class SnapshotReads {
                         .toList();
     }
 
-    private Outcome<RowPage> page(StorageState state, List<ShardSnapshot> frozen, Requests.Scan request) {
+    private Outcome<RowPage> page(
+            StorageState state, List<ShardSnapshot> frozen, Requests.Scan request, Scanner scanner) {
         if (clock.monotonicNanos() - request.deadlineNanos() > 0) {
             return Outcome.refused(state.expired());
         }
@@ -155,8 +160,8 @@ final class SnapshotReads {
         if (gone.isPresent()) {
             return Outcome.refused(state.notHeld(gone.get()));
         }
-        try (Scanner scanner = new Scanner(request.range().order())) {
-            return Outcome.done(scanner.page(frozen, request));
+        try {
+            return Outcome.done(scanner.page(frozen));
         } catch (DamagedRowException e) {
             quarantine.note(e.key());
             return Outcome.refused(state.damaged(e));

@@ -1,19 +1,17 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.PeerLag;
 import io.dotkv.storage.StorageDescription;
 import io.dotkv.storage.StorageUse;
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.DamagedDataException;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaView;
 import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.KeySample;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the description of a storage. */
 final class StorageDescriber {
-    private static final long SAMPLE_BYTES = 1 << 20;
-
     private StorageDescriber() {}
 
     static StorageUse usage(StorageState state, Engine engine) {
@@ -36,31 +32,12 @@ final class StorageDescriber {
         return new StorageUse(engine.freeBytes(), keysPerPartition(state, engine), partitions);
     }
 
-    /**
-     * Keys are spread evenly. So the first rows are counted, and the rest of a large partition is judged by its size.
-     */
     private static double keysPerPartition(StorageState state, Engine engine) {
-        double keys = 0;
-        long bytes = 0;
-        int sampled = 0;
-        for (Replica replica : state.held()) {
-            if (replica.reading().voting() && bytes < SAMPLE_BYTES) {
-                EngineKeys places = new EngineKeys(replica.partition());
-                byte[] first = places.row(Bytes.EMPTY);
-                try (Cursor rows = engine.scan(first, places.rowsEnd())) {
-                    long counted = 0;
-                    for (; bytes < SAMPLE_BYTES && rows.next(); counted++) {
-                        bytes += rows.key().length + rows.value().length;
-                    }
-                    long part = bytes < SAMPLE_BYTES ? 0 : engine.bytesWithin(first, rows.key());
-                    keys += part == 0 ? counted : (double) counted * engine.bytesWithin(first, places.rowsEnd()) / part;
-                    sampled++;
-                } catch (DamagedDataException unreadable) {
-                    // The next partition tells as much.
-                }
-            }
-        }
-        return keys / Math.max(1, sampled);
+        List<PartitionId> whole = state.held().stream()
+                .filter(replica -> replica.reading().voting())
+                .map(Replica::partition)
+                .toList();
+        return (double) KeySample.of(engine, whole).keys() / Math.max(1, whole.size());
     }
 
     static StorageDescription describe(
@@ -79,7 +56,6 @@ final class StorageDescriber {
             logRecords += reading.logRecords();
             notVoting += reading.voting() ? 0 : 1;
         }
-        long keys = Math.max(0, engine.estimateEntries() - logRecords - 3L * held.size() - 1);
         return new StorageDescription(
                 state == null ? "" : state.assignment().clusterId(),
                 state == null ? "" : state.assignment().node().name(),
@@ -90,7 +66,7 @@ final class StorageDescriber {
                 state == null ? 0 : state.placement(),
                 held.size(),
                 notVoting,
-                keys,
+                state == null ? 0 : state.keyEstimate().keys(engine, nowNanos),
                 engine.diskBytes(),
                 logRecords,
                 lags(held, nowNanos),

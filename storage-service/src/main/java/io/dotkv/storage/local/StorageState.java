@@ -32,6 +32,7 @@ public final class StorageState {
     private final List<Replica> held;
     private final List<Shard> shards;
     private final AtomicLongMap<Refusal.Reason> refusals;
+    private final KeyEstimate keyEstimate;
 
     /** What was found for a request. */
     sealed interface Lookup {}
@@ -57,6 +58,7 @@ public final class StorageState {
         this.shards = shards;
         this.held =
                 held.stream().sorted(Comparator.comparing(Replica::partition)).toList();
+        this.keyEstimate = new KeyEstimate(this.held);
         this.assignment = assignment;
         this.actor = actor;
         this.partitioning = new Partitioning(assignment.partitions());
@@ -64,6 +66,10 @@ public final class StorageState {
         for (Replica replica : held) {
             replicas[replica.partition().number()] = replica;
         }
+    }
+
+    KeyEstimate keyEstimate() {
+        return keyEstimate;
     }
 
     public Assignment assignment() {

@@ -56,6 +56,11 @@ public final class ReplicaMaintenance {
         this.duplicates = new DuplicateWrites(rows, peers, sweeps.expiry.history());
     }
 
+    /** Which rows have changed lately. Any thread. */
+    public ChangedKeys changedKeys() {
+        return rows.staging().changedKeys();
+    }
+
     /**
      * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows. Skips damaged ones:
      * whoever reads them is told.

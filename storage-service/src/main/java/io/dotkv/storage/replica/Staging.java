@@ -28,6 +28,7 @@ final class Staging {
     private final List<Event> events = new ArrayList<>();
     private final List<Event> named = new ArrayList<>();
     private final List<Key> restated = new ArrayList<>();
+    private final ChangedKeys changedKeys = new ChangedKeys();
     private long newBytes;
 
     /** An event, the key it was for, and the name by which it was asked for. */
@@ -66,6 +67,11 @@ final class Staging {
     /** The keys whose rows change. */
     Set<Key> keys() {
         return changes.keySet();
+    }
+
+    /** Of the batches so far. Any thread. */
+    ChangedKeys changedKeys() {
+        return changedKeys;
     }
 
     int eventCount() {
@@ -186,6 +192,7 @@ final class Staging {
 
     void addTo(Engine.Batch batch, EngineKeys keys, ExpiryIndex expiries) {
         changes.forEach((key, change) -> {
+            changedKeys.add(key);
             addRow(batch, keys, key, change);
             long before = change.before == null ? 0 : ExpiryIndex.dueMillis(key, change.before);
             expiries.move(key, before, ExpiryIndex.dueMillis(key, change.after));
@@ -217,6 +224,9 @@ final class Staging {
             batch.put(keys.row(key), Encoding.encodeRow(after));
         } else if (before == null || !before.isEmpty()) {
             batch.delete(keys.row(key));
+        }
+        if (before != null && after.leaves().isEmpty()) {
+            batch.frees(Leaf.sizeBytes(before.leaves()));
         }
         if (!after.context().isEmpty() && !change.wasMarked) {
             batch.put(keys.residual(key), new byte[0]);

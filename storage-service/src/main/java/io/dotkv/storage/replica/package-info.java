@@ -16,7 +16,7 @@
  * <li>{@link io.dotkv.storage.replica.Quarantine} remembers damaged rows,
  * {@link io.dotkv.storage.replica.store.RangeDigests} makes digests.
  * <li>{@code EngineKeys} is the format on disk, {@code PartitionStore} reads and writes it,
- * {@link io.dotkv.storage.replica.store.RowFinder} finds those of many,
+ * {@link io.dotkv.storage.replica.store.RowFinder} walks the rows of a scan,
  * {@link io.dotkv.storage.replica.store.StorageRecord} marks the whole. A row that cannot be read is a
  * {@link io.dotkv.storage.replica.store.DamagedRowException}, never an absent one.
  * </ol>

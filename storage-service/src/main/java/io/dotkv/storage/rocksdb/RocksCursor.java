@@ -10,23 +10,24 @@ import org.rocksdb.Slice;
 
 /** A RocksDB iterator between two keys. */
 final class RocksCursor implements Cursor {
-    private final NativeUse use;
-    private final Slice bound;
+    private final Slice lower;
+    private final Slice upper;
     private final ReadOptions options;
     private final RocksIterator iterator;
     private final byte[] from;
     private final DamageMark mark;
+    private final Runnable onClose;
     private boolean begun;
     private boolean closed;
 
     /** @param options of the view to walk over; closed with the cursor */
-    RocksCursor(NativeUse use, RocksDB db, DamageMark mark, ReadOptions options, byte[] from, byte[] to) {
+    RocksCursor(RocksDB db, DamageMark mark, ReadOptions options, byte[] from, byte[] to, Runnable onClose) {
         this.mark = mark;
-        use.enter();
-        this.use = use;
+        this.onClose = onClose;
         this.from = from;
-        this.bound = new Slice(to);
-        this.options = options.setIterateUpperBound(bound);
+        this.lower = new Slice(from);
+        this.upper = new Slice(to);
+        this.options = options.setIterateLowerBound(lower).setIterateUpperBound(upper);
         this.iterator = db.newIterator(options);
     }
 
@@ -55,7 +56,7 @@ final class RocksCursor implements Cursor {
         if (isAtKey() && Arrays.equals(iterator.key(), key)) {
             iterator.prev();
         }
-        return isAtKey() && Arrays.compareUnsigned(iterator.key(), from) >= 0;
+        return isAtKey();
     }
 
     private boolean isAtKey() {
@@ -86,8 +87,9 @@ final class RocksCursor implements Cursor {
             closed = true;
             iterator.close();
             options.close();
-            bound.close();
-            use.leave();
+            lower.close();
+            upper.close();
+            onClose.run();
         }
     }
 }

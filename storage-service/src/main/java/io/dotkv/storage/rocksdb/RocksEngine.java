@@ -49,7 +49,7 @@ public final class RocksEngine implements Engine {
         this.db = db;
         this.directory = directory;
         this.mark = DamageMark.of(directory, this::stopCompactions);
-        this.space = new CompactionWorker(db, use, mark);
+        this.space = new CompactionWorker(db, use, mark, directory, resources.compactionStepBytes());
     }
 
     /**
@@ -67,7 +67,9 @@ public final class RocksEngine implements Engine {
             }
             PrivateFiles.createFolders(settings.directory());
             RocksDB db = RocksDB.open(resources.options(), settings.directory().toString());
-            return new RocksEngine(resources, db, settings.directory());
+            RocksEngine engine = new RocksEngine(resources, db, settings.directory());
+            engine.space.start();
+            return engine;
         } catch (RocksDBException | IOException e) {
             resources.close();
             throw RocksFailures.ofOpening(settings.directory(), e);
@@ -120,7 +122,16 @@ public final class RocksEngine implements Engine {
 
     @Override
     public Cursor scan(byte[] from, byte[] to) {
-        return new RocksCursor(use, db, mark, new ReadOptions(), from, to);
+        return cursor(null, from, to);
+    }
+
+    private Cursor cursor(org.rocksdb.@Nullable Snapshot snapshot, byte[] from, byte[] to) {
+        use.enter();
+        Runnable counted = space.countSkipped();
+        return new RocksCursor(db, mark, new ReadOptions().setSnapshot(snapshot), from, to, () -> {
+            counted.run();
+            use.leave();
+        });
     }
 
     @Override
@@ -128,6 +139,7 @@ public final class RocksEngine implements Engine {
         var _ = call("write", () -> {
             try (WriteBatch whole = RocksBatch.of(batch)) {
                 db.write(sync ? synced : unsynced, whole);
+                space.freed(batch.freedBytes());
                 return true;
             }
         });
@@ -164,7 +176,7 @@ public final class RocksEngine implements Engine {
 
         @Override
         public Cursor scan(byte[] from, byte[] to) {
-            return new RocksCursor(use, db, mark, new ReadOptions().setSnapshot(snapshot), from, to);
+            return cursor(snapshot, from, to);
         }
 
         @Override
@@ -187,11 +199,6 @@ public final class RocksEngine implements Engine {
     /** The levels, stalls and memory. */
     public RocksStatistics statistics() {
         return call("read statistics", () -> RocksStatistics.of(db));
-    }
-
-    @Override
-    public long estimateEntries() {
-        return call("count", () -> db.getLongProperty("rocksdb.estimate-num-keys"));
     }
 
     @Override
@@ -229,6 +236,11 @@ public final class RocksEngine implements Engine {
     @Override
     public void reclaim(byte[] from, byte[] to) {
         space.reclaim(from, to);
+    }
+
+    /** Does now what its thread does every few seconds. */
+    void compactWhatIsDue() {
+        space.compactWhatIsDue();
     }
 
     @Override

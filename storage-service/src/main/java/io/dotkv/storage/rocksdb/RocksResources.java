@@ -74,6 +74,11 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
         return new RocksResources(options, filter, cache, writeBuffers);
     }
 
+    /** RocksDB limits one compaction to 25 files of the target size. */
+    long compactionStepBytes() {
+        return 25 * options.targetFileSizeBase();
+    }
+
     private static CompressionType typeOf(RocksSettings.Compression compression) {
         return switch (compression) {
             case NONE -> CompressionType.NO_COMPRESSION;

@@ -23,6 +23,7 @@ import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.ReplicaStart;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.RowFinder;
 import io.dotkv.storage.system.ThreadDriver;
 import java.time.Duration;
@@ -120,11 +121,10 @@ class ShardUpkeepTest {
 
     private int residuals(Replica replica) {
         int residuals = 0;
-        try (RowFinder rows = new RowFinder(engine)) {
-            Key key = rows.next(replica.partition(), Bytes.EMPTY, Bytes.EMPTY, ScanRange.ALL);
-            while (key != null) {
-                residuals += rows.row(replica.partition(), key).context().isEmpty() ? 0 : 1;
-                key = rows.next(replica.partition(), key.bytes(), Bytes.EMPTY, ScanRange.ALL);
+        try (RowFinder rows = new RowFinder(engine, replica.partition(), Bytes.EMPTY, Bytes.EMPTY, ScanRange.ALL)) {
+            for (Key key = rows.next(); key != null; key = rows.next()) {
+                residuals +=
+                        PartitionStore.decode(key, rows.encodedRow()).context().isEmpty() ? 0 : 1;
             }
         } catch (DamagedRowException e) {
             throw new AssertionError(e);

@@ -10,6 +10,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.ScanRange;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.engine.MemoryEngine;
+import io.dotkv.storage.engine.View;
 import io.dotkv.storage.replica.CountingView;
 import io.dotkv.storage.rocksdb.RocksEngine;
 import io.dotkv.storage.rocksdb.RocksSettings;
@@ -41,16 +42,14 @@ class RowFinderModelTest {
             for (int number = 0; number < partitions.size(); number++) {
                 put(engine, number, partitions.get(number));
             }
-            try (RowFinder finder = new RowFinder(engine)) {
-                for (int round = 0; round < 5000; round++) {
-                    int number = random.nextInt(partitions.size());
-                    Bytes after = maybe();
-                    Bytes prefix = maybe();
-                    ScanRange range = new ScanRange(maybe(), maybe(), random.nextInt(2) == 0);
-                    assertThat(walk(finder, number, after, prefix, range))
-                            .as("after %s, prefix %s, %s", after, prefix, range)
-                            .isEqualTo(expected(partitions.get(number), after, prefix, range));
-                }
+            for (int round = 0; round < 5000; round++) {
+                int number = random.nextInt(partitions.size());
+                Bytes after = maybe();
+                Bytes prefix = maybe();
+                ScanRange range = new ScanRange(maybe(), maybe(), random.nextInt(2) == 0);
+                assertThat(walk(engine, number, after, prefix, range))
+                        .as("after %s, prefix %s, %s", after, prefix, range)
+                        .isEqualTo(expected(partitions.get(number), after, prefix, range));
             }
         }
     }
@@ -68,11 +67,9 @@ class RowFinderModelTest {
         CountingView view = new CountingView(engine);
         ScanRange range = new ScanRange(Bytes.EMPTY, Bytes.EMPTY, isReverse);
 
-        try (RowFinder finder = new RowFinder(view)) {
-            assertThat(walk(finder, 0, Bytes.EMPTY, Bytes.EMPTY, range)).hasSameElementsAs(neighbours);
-            assertThat(view.steps()).isEqualTo(4);
-            assertThat(walk(finder, 0, Bytes.EMPTY, Key.RESERVED, range)).hasSameElementsAs(reserved);
-        }
+        assertThat(walk(view, 0, Bytes.EMPTY, Bytes.EMPTY, range)).hasSameElementsAs(neighbours);
+        assertThat(view.steps()).isEqualTo(4);
+        assertThat(walk(view, 0, Bytes.EMPTY, Key.RESERVED, range)).hasSameElementsAs(reserved);
     }
 
     private static List<Key> expected(List<Key> keys, Bytes after, Bytes prefix, ScanRange range) {
@@ -88,13 +85,13 @@ class RowFinderModelTest {
                         .toList();
     }
 
-    private static List<Key> walk(RowFinder finder, int number, Bytes after, Bytes prefix, ScanRange range) {
-        PartitionId partition = new PartitionId(number);
+    private static List<Key> walk(View view, int number, Bytes after, Bytes prefix, ScanRange range) {
         List<Key> found = new ArrayList<>();
-        Key key = finder.next(partition, after, prefix, range);
-        while (key != null) {
-            found.add(key);
-            key = finder.next(partition, key.bytes(), prefix, range);
+        try (RowFinder finder = new RowFinder(view, new PartitionId(number), after, prefix, range)) {
+            for (Key key = finder.next(); key != null; key = finder.next()) {
+                assertThat(finder.encodedRow()).isEqualTo(key.bytes().array());
+                found.add(key);
+            }
         }
         return found;
     }
@@ -102,7 +99,7 @@ class RowFinderModelTest {
     private static void put(Engine engine, int partition, List<Key> keys) {
         EngineKeys places = new EngineKeys(new PartitionId(partition));
         Engine.Batch batch = new Engine.Batch();
-        keys.forEach(key -> batch.put(places.row(key), new byte[1]));
+        keys.forEach(key -> batch.put(places.row(key), key.bytes().array()));
         batch.put(places.replica(), new byte[1]);
         engine.write(batch, false);
     }

@@ -1,0 +1,68 @@
+package io.dotkv.storage.replica.store;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.ScanRange;
+import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.strict.KeySpace;
+import java.util.List;
+
+/**
+ * The number of keys in some partitions; a group of strict keys counts as one. Few keys are counted exactly. Of many, a
+ * bounded sample is counted, and scaled: keys are spread evenly over partitions.
+ *
+ * @param rowsRead the work that it took
+ */
+public record KeySample(long keys, long rowsRead) {
+    static final int MAX_ROWS = 20_000;
+    private static final int MAX_BYTES = 4 << 20;
+
+    /** Fewer rows in whole partitions say less than their share of the bytes. */
+    private static final int SIGNIFICANT_ROWS = 1_000;
+
+    /** Reads the disk. */
+    public static KeySample of(Engine engine, List<PartitionId> partitions) {
+        KeySample plain = of(engine, partitions, Bytes.EMPTY);
+        KeySample strict = of(engine, partitions, KeySpace.KEYS.prefix());
+        return new KeySample(plain.keys + strict.keys, plain.rowsRead + strict.rowsRead);
+    }
+
+    private static KeySample of(Engine engine, List<PartitionId> partitions, Bytes prefix) {
+        long rows = 0;
+        long bytes = 0;
+        for (int whole = 0; whole < partitions.size(); whole++) {
+            long rowsOfWhole = rows;
+            try (RowFinder finder = new RowFinder(engine, partitions.get(whole), Bytes.EMPTY, prefix, ScanRange.ALL)) {
+                for (Key key = finder.next(); key != null; key = finder.next(), rows++) {
+                    if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
+                        double keys = rowsOfWhole >= SIGNIFICANT_ROWS
+                                ? (double) rowsOfWhole * partitions.size() / whole
+                                : rows / shareOfBytes(engine, partitions, prefix, whole, key);
+                        return new KeySample(Math.round(keys), MAX_ROWS);
+                    }
+                    bytes += key.bytes().length() + finder.encodedRow().length;
+                }
+            } catch (EngineException unreadable) {
+                // The description of a storage is needed most when it is damaged.
+            }
+        }
+        return new KeySample(rows, Math.max(rows, bytes * MAX_ROWS / MAX_BYTES));
+    }
+
+    /** Which share of all bytes lies before a key of the partition with this index. */
+    private static double shareOfBytes(Engine engine, List<PartitionId> partitions, Bytes prefix, int index, Key end) {
+        long before = 0;
+        long all = 0;
+        for (int each = 0; each < partitions.size(); each++) {
+            PartitionStore store = new PartitionStore(partitions.get(each));
+            byte[] start = store.keys().row(prefix);
+            if (each == index) {
+                before = all + engine.bytesWithin(start, store.keys().row(end));
+            }
+            all += engine.bytesWithin(start, prefix.isEmpty() ? store.keys().row(Key.RESERVED) : store.rowsEnd(prefix));
+        }
+        return before > 0 && before <= all ? (double) before / all : (index + 1.0) / partitions.size();
+    }
+}
