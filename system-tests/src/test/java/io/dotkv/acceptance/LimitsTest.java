@@ -271,7 +271,7 @@ final class LimitsTest {
         }
 
         private GetResponse get(String key) {
-            return client(stub -> stub.get(GetRequest.newBuilder().setKey(key).build()));
+            return client(stub -> stub.get(GetRequest.newBuilder().setKey(key).setMaxAnswerBytes(4 * MIB).build()));
         }
 
         /** By a client that takes large answers, and says so. */
@@ -289,9 +289,12 @@ final class LimitsTest {
             List<Entry> entries = new ArrayList<>();
             String token = "";
             do {
-                ScanRequest request =
-                        scan.clone().setForm(Form.RAW).setPageToken(token).build();
-                boolean isDefault = request.getMaxAnswerBytes() == 0;
+                boolean isDefault = scan.getMaxAnswerBytes() == 0;
+                ScanRequest request = scan.clone()
+                        .setMaxAnswerBytes(isDefault ? 4 * MIB : scan.getMaxAnswerBytes())
+                        .setForm(Form.RAW)
+                        .setPageToken(token)
+                        .build();
                 ScanResponse page = isDefault
                         ? client(stub -> stub.scan(request))
                         : nodes.getFirst().replication().scan(request);
