@@ -1,5 +1,6 @@
 package io.dotkv.launcher;
 
+import io.dotkv.proto.storage.v1.Load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.Until;
@@ -125,6 +126,38 @@ class ClusterCommandsTest extends CommandTest {
         cluster.kill(3);
         assertThat(expect(4, "cluster status -o raw").out())
                 .isEqualTo("n2 and n3 are down: no partition can serve QUORUM; ONE still works. Start them again.\n");
+    }
+
+    @Test
+    void theStatusSaysWhenOneLostDiskWouldLoseData() {
+        cluster.kill(2);
+        assertThat(run("cluster status").out()).doesNotContain("lost disk");
+        assertThat(run("cluster status -o json").out()).contains("\"partitionsWithOneCopy\":0");
+        cluster.node(3).describedAs(told -> told.setPartitionsNotVoting(256));
+        assertThat(run("cluster status").out())
+                .contains("One lost disk would lose data: 256 of 256 partitions have only one working copy.\n");
+        assertThat(run("cluster status -o json").out()).contains("\"partitionsWithOneCopy\":256");
+    }
+
+    @Test
+    void aMixedClusterIsShownAlthoughAllNodesReportTheSameVersion() {
+        assertThat(run("cluster status").out()).doesNotContain("mixed", "coordinate");
+        assertThat(run("cluster status -o json").out()).contains("\"mixed\":false");
+        cluster.node(1).describedAs(told -> told.setFormat(3).setBoot(0));
+        cluster.node(2).describedAs(told -> told.setLoad(Load.getDefaultInstance()));
+        assertThat(expect(0, "cluster status --require whole").out())
+                .contains("The cluster is mixed: format 1 on n3; format 2 on n2; format 3 on n1.")
+                .contains("n1 cannot coordinate writes without a boot number.", "upgrade n3.\n");
+        assertThat(run("cluster status -o json").out())
+                .contains("\"mixed\":true", "\"format\":3,\"coordinates\":false", "\"format\":2,\"coordinates\":true");
+    }
+
+    @Test
+    void aNodeWithoutABootIsShownAlsoAmongEqualNodes() {
+        cluster.node(2).describedAs(told -> told.setBoot(0));
+        assertThat(run("cluster status").out())
+                .contains("n2 cannot coordinate writes without a boot number. A majority")
+                .doesNotContain("mixed");
     }
 
     @Test

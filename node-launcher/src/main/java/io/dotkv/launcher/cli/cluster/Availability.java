@@ -106,7 +106,9 @@ record Availability(
                     + (wanted == 1 ? " replica: " : " replicas: ")
                     + (votes.size() == 1
                             ? "the only copy of the data is on this one node."
-                            : isWhole() ? "the cluster is whole." : "more are added when there are enough nodes.");
+                            : !isWhole()
+                                    ? "more are added when there are enough nodes."
+                                    : replicas == 1 ? "one lost disk would lose data." : "the cluster is whole.");
         }
         String who = down.isEmpty()
                 ? gone.isEmpty() ? "All nodes are up: " : "All members are up: "

@@ -129,7 +129,7 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 view.getAnsweredBy(),
                 view.getMembersCount(),
                 view.getExpect());
-        show(seen, verdict, Optional.empty());
+        show(seen, verdict, Optional.empty(), SingleCopies.of(List.of(), Map.of(), 0));
         return ExitCode.UNAVAILABLE;
     }
 
@@ -159,7 +159,8 @@ public final class ClusterStatusCommand extends ConsoleCommand {
         show(
                 new ClusterSnapshot(members, views, layout, moves, security),
                 availability.verdict(),
-                Optional.of(availability));
+                Optional.of(availability),
+ SingleCopies.of(replicaSets, up, wanted));
         if (!availability.serves()) {
             return ExitCode.UNAVAILABLE;
         }
@@ -175,12 +176,12 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 .count();
     }
 
-    private void show(ClusterSnapshot seen, String verdict, Optional<Availability> availability) {
+    private void show(ClusterSnapshot seen, String verdict, Optional<Availability> availability, SingleCopies copies) {
         NavigableMap<String, NodeLag> lags = NodeLag.of(seen.members(), seen.views());
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
             case JSON ->
-                console.out().println(Json.of((Object) ClusterStatusJson.of(seen, lags, verdict, availability)));
+                console.out().println(Json.of((Object) ClusterStatusJson.of(seen, lags, verdict, availability, copies)));
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();
@@ -207,6 +208,8 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                         .forEach(report -> report.storage()
                                 .flatMap(storage -> siblings(report.node(), storage))
                                 .ifPresent(console.out()::println));
+                NodeFormats.of(seen.members()).warnings().forEach(console.out()::println);
+                copies.warning().ifPresent(console.out()::println);
                 console.out().println(verdict);
             }
         }

@@ -25,11 +25,13 @@ final class ClusterStatusJson {
      * @param availability what the cluster can serve; empty when none has formed
      */
     static Map<String, Object> of(
-            ClusterSnapshot seen, Map<String, NodeLag> lags, String verdict, Optional<Availability> availability) {
+            ClusterSnapshot seen, Map<String, NodeLag> lags, String verdict, Optional<Availability> availability, SingleCopies copies) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("serves", availability.map(Availability::serves).orElse(false));
         json.put("verdict", verdict);
         json.put("whole", availability.map(Availability::isWhole).orElse(false));
+        json.put("partitionsWithOneCopy", copies.partitions());
+        json.put("mixed", NodeFormats.of(seen.members()).isMixed());
         lags.values().stream()
                 .flatMap(lag -> lag.ageMillis().stream())
                 .max(Comparator.naturalOrder())
@@ -83,6 +85,8 @@ final class ClusterStatusJson {
                 storage,
                 "version settings boot partitions partitionsNotVoting diskBytes engine durability conflicts mostSiblings"
                         + " siblingsRefused keysEstimate hints hintBytes");
+        json.put("format", NodeFormats.formatOf(storage));
+        json.put("coordinates", storage.getBoot() > 0);
         json.put("settings", new TreeMap<>(storage.getSettingsMap()));
         json.putAll(Json.fields(storage.getHealth(), "possibleLoss rowsDamaged rowsMended"));
         json.put("filesAreRebuiltAtStart", storage.getHealth().getIsRebuiltAtStart());

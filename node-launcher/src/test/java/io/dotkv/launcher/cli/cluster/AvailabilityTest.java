@@ -42,6 +42,8 @@ class AvailabilityTest {
                 works. Start it again.'
             1 1             | n1                     | '' | WHOLE  | 'All 2 partitions have 1 of 1 replica: the only copy
                 of the data is on this one node.'
+            1 2 3           | n1 n2 n3               | '' | WHOLE  | 'All 3 partitions have 1 of 1 replica: one lost disk
+                would lose data.'
             123 234 345 451 | n1 n2 n3:waiting n4 n5 | '' | QUORUM | 'All nodes are up: all data is readable and writable
                 at QUORUM. n3 waits for its assignment.'
             123 234 345 451 | n1 n2 n3:lagging n4 n5 | '' | QUORUM | 'All nodes are up: all data is readable and writable
