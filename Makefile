@@ -109,10 +109,24 @@ fix: jdk ## format the sources
 proto-lint: ## check the protos: style, comments, and compatibility with the baseline
 	@command -v npx >/dev/null || { echo "The protos are checked by buf, which comes with npm: install the package npm." >&2; exit 1; }
 	cd proto && $(BUF) lint && $(BUF) format -d --exit-code && $(BUF) breaking --against baseline.binpb
+	system-tests/releases/baseline check $(BUF)
 
 .PHONY: proto-baseline
-proto-baseline: ## make the current protos the baseline for compatibility checks
-	cd proto && $(BUF) build -o baseline.binpb --exclude-source-info
+proto-baseline: ## after a release: build the baseline for compatibility checks from its protos
+	system-tests/releases/baseline write $(BUF)
+
+RELEASE := $(shell tail -n 1 system-tests/releases/list)
+RELEASE_TREE := target/release-$(RELEASE)
+RELEASE_JAR := $(RELEASE_TREE)/$(DISTRIBUTION)
+
+$(RELEASE_JAR):
+	rm -rf $(RELEASE_TREE) && mkdir -p $(RELEASE_TREE)
+	set -o pipefail; git archive $(RELEASE) | tar -x -C $(RELEASE_TREE)
+	JAVA_HOME="$(JDK)" $(MAKE) -C $(RELEASE_TREE) build
+
+.PHONY: compat
+compat: jdk proto-lint $(RELEASE_JAR) ## build the last release from git, upgrade a cluster of it under load, and open what all releases wrote
+	$(MAKE) test TESTS='RollingUpgradeTest,Released*Test' ARGS='-Ddotkv.release=$(CURDIR)/$(RELEASE_TREE)/bin/dotkv'
 
 .PHONY: demo
 demo: jdk $(DISTRIBUTION) ## start three nodes on localhost:3001-3003 and print examples (DATA=folder keeps their data)

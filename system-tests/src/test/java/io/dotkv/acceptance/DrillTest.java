@@ -26,17 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("acceptance")
 final class DrillTest {
     private static final int ROUNDS = Integer.getInteger("dotkv.drill.rounds", Program.SOAK ? 20 : 1);
-    private static final int CLIENTS_OF_WORKLOAD = Program.SOAK ? 6 : 3;
-    private static final Duration THINKING = Duration.ofMillis(Program.SOAK ? 0 : 30);
 
-    /** Before, between and after the faults, each workload gets so many operations acknowledged. */
-    private static final int PROGRESS = Program.SOAK ? 500 : 20;
-
-    private final List<AtomicLong> acknowledged = new ArrayList<>();
-    private final List<CompletableFuture<Void>> clients = new ArrayList<>();
-    private volatile boolean enough;
-
-    private static List<Workload> workloads(Faults faults) {
+    static List<Workload> workloads(Faults faults) {
         return List.of(new SiblingPuts(faults), new RetriedWrites(faults), new StrictCalls(faults));
     }
 
@@ -65,51 +56,21 @@ final class DrillTest {
         Random random = new Random(seed);
         Faults faults = new Faults(nodes, random);
         List<Workload> workloads = workloads(faults);
-        try (ExecutorService threads = Executors.newCachedThreadPool();
-                AutoCloseable _ = () -> enough = true) {
-            workloads.forEach(workload -> startClients(workload, random, threads));
-            awaitProgress();
+        try (Clients clients = new Clients(workloads, random)) {
+            clients.awaitProgress();
             for (int round = 0; round < ROUNDS; round++) {
-                faults.killOne(this::awaitProgress);
-                awaitProgress();
+                faults.killOne(clients::awaitProgress);
+                clients.awaitProgress();
                 faults.pauseOne();
-                awaitProgress();
+                clients.awaitProgress();
                 if (network != null) {
                     faults.cutOne(network);
-                    awaitProgress();
+                    clients.awaitProgress();
                 }
                 faults.killAtOnce(round == 0 ? nodes.size() : 1 + random.nextInt(nodes.size()));
-                awaitProgress();
+                clients.awaitProgress();
             }
         }
-        clients.forEach(CompletableFuture::join);
-        System.out.println("Acknowledged operations of the workloads: " + acknowledged);
         workloads.forEach(Workload::check);
-    }
-
-    private void startClients(Workload workload, Random random, ExecutorService threads) {
-        AtomicLong count = new AtomicLong();
-        acknowledged.add(count);
-        for (int number = 0; number < CLIENTS_OF_WORKLOAD; number++) {
-            BooleanSupplier client = workload.client(number, new Random(random.nextLong()));
-            clients.add(CompletableFuture.runAsync(
-                    () -> {
-                        while (!enough) {
-                            count.addAndGet(client.getAsBoolean() ? 1 : 0);
-                            Until.pause(THINKING);
-                        }
-                    },
-                    threads));
-        }
-    }
-
-    private void awaitProgress() {
-        List<Long> before = acknowledged.stream().map(AtomicLong::get).toList();
-        Calls.await("every workload makes progress after " + before, () -> {
-            // A client ends early only by a failure, which join throws.
-            clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-            return IntStream.range(0, before.size())
-                    .allMatch(index -> acknowledged.get(index).get() >= before.get(index) + PROGRESS);
-        });
     }
 }

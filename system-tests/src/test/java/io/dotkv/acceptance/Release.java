@@ -1,0 +1,63 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** What a release wrote; {@code releases/README.md} describes the files. */
+record Release(String commit) {
+    /** The names of the sources of parameterized tests. */
+    static final String ALL = "io.dotkv.acceptance.Release#all";
+
+    static final String SINCE_SECOND = "io.dotkv.acceptance.Release#sinceSecond";
+
+    private static final Path FOLDER = Path.of("releases");
+
+    /** The oldest first. */
+    static List<Release> all() {
+        return lines(FOLDER.resolve("list")).stream().map(Release::new).toList();
+    }
+
+    /** Those that have backups, strict keys and users. */
+    static List<Release> sinceSecond() {
+        return all().stream().skip(1).toList();
+    }
+
+    /** The first release conflicts with the second in the points that {@code docs/upgrade.md} lists. */
+    boolean isFirst() {
+        return equals(all().getFirst());
+    }
+
+    Path file(String name) {
+        return FOLDER.resolve(commit).resolve(name);
+    }
+
+    List<String> lines(String name) {
+        return lines(file(name));
+    }
+
+    private static List<String> lines(Path file) {
+        try {
+            return Files.readAllLines(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Unpacks an archive into a new folder. */
+    Path unpack(String name, Path into) throws IOException {
+        Files.createDirectories(into);
+        Process tar = new ProcessBuilder("tar", "-xzf", file(name).toString(), "-C", into.toString()).start();
+        assertThat(Program.waitFor(tar)).as("the exit code of tar").isZero();
+        return into;
+    }
+
+    @Override
+    public String toString() {
+        return commit;
+    }
+}

@@ -1,0 +1,61 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Scripts that were written for a release find its commands, options, defaults, exit codes and JSON fields. */
+@Tag("acceptance")
+final class ReleasedCommandsTest {
+    /** Where the second release differs from the first; see {@code docs/upgrade.md}. */
+    private static final List<String> CONFLICTS =
+            List.of("dotkv dump --format: default tsv", "dotkv dump --siblings: default newest", "dotkv node --block-cache-mib: default 64", "dotkv node --memtable-mib: default 64");
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @ParameterizedTest
+    @MethodSource(Release.ALL)
+    void everyCommandOptionAndDefaultIsThere(Release release) throws ReflectiveOperationException {
+        Set<String> offered = CommandLineFacts.all();
+        assertThat(release.lines("command-line.txt").stream().filter(fact -> !offered.contains(fact)))
+                .containsExactlyInAnyOrderElementsOf(release.isFirst() ? CONFLICTS : List.of());
+    }
+
+    @ParameterizedTest
+    @MethodSource(Release.ALL)
+    void commandsHaveTheirExitCodesAndJsonFields(Release release) throws IOException {
+        Files.writeString(folder.resolve("pairs.tsv"), "loaded\tvalue\n");
+        try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder)) {
+            node.startWith("--retain", "plain=365d", "--partitions", "8").awaitServing();
+            JsonFacts compared = release.isFirst() ? JsonFacts.NAMES : JsonFacts.TYPES;
+            assertThat(Transcript.of(release.lines("writes.txt"))
+                            .differences(compared, folder, "--endpoint", node.endpoint()))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void anotherExitCodeNameTypeOrValueIsFound() {
+        List<String> lines = List.of("% get -o json", "exit 2", "{\"failure\":{\"exitCode\":\"3\",\"cause\":1}}");
+        assertThat(Transcript.of(List.of("% get", "exit 0")).differences(JsonFacts.NAMES, folder))
+                .singleElement()
+                .asString()
+                .contains("exit code 2, not 0");
+        assertThat(Transcript.of(lines).differences(JsonFacts.NAMES, folder))
+                .containsExactly("% get -o json: lacks [].failure.cause");
+        assertThat(Transcript.of(lines).differences(JsonFacts.TYPES, folder))
+                .contains("% get -o json: lacks [].failure.exitCode is a string");
+        assertThat(Transcript.of(lines).differences(JsonFacts.VALUES, folder))
+                .contains("% get -o json: lacks [0].failure.exitCode = 3");
+    }
+}
