@@ -1,7 +1,6 @@
 package io.dotkv.acceptance;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import java.util.Set;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.CounterChange;
@@ -76,19 +75,17 @@ final class RetriedWrites implements Workload {
                         .withDeadlineAfter(Math.min(200 * tries.incrementAndGet(), 5_000), TimeUnit.MILLISECONDS)));
     }
 
+    /** Reads can see two attempts of a write until the replicas have settled them, which takes some seconds. */
     @Override
     public void check() {
         for (RunningNode node : faults.nodes()) {
-            amounts.forEach((key, amount) -> {
-                Content found = Calls.answered("all answer", () -> Calls.read(node, key, Consistency.ALL));
-                assertThat(found.getCounter().getValue() + found.getSet().getElementsCount())
-                        .as("%s through %s", key, node.name())
-                        .isEqualTo(amount);
-            });
-            lastValues.forEach((key, value) -> assertThat(
-                            Calls.values(Calls.answered("all answer", () -> Calls.get(node, key, Consistency.ALL))))
-                    .as("%s through %s", key, node.name())
-                    .containsOnly(value));
+            amounts.forEach((key, amount) -> Calls.await(key + " is " + amount + " through " + node.name(), () -> {
+                Content found = Calls.read(node, key, Consistency.ALL);
+                return found.getCounter().getValue() + found.getSet().getElementsCount() == amount;
+            }));
+            lastValues.forEach((key, value) -> Calls.await(
+                    key + " is " + value + " through " + node.name(),
+                    () -> Set.copyOf(Calls.values(Calls.get(node, key, Consistency.ALL))).equals(Set.of(value))));
         }
     }
 }
