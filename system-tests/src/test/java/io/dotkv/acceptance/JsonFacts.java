@@ -3,13 +3,12 @@ package io.dotkv.acceptance;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.google.gson.JsonStreamParser;
 import com.google.gson.JsonPrimitive;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What lines of JSON say, as a set. Output with additional fields has all facts of the output without them. */
+/** What JSON output says, as a set. Output with additional fields has all facts of the output without them. */
 enum JsonFacts {
     /** The path of each field. */
     NAMES,
@@ -18,12 +17,19 @@ enum JsonFacts {
     /** Each value at its position, and the length of each list. Contexts are left out: they change with the boots. */
     VALUES;
 
-    Set<String> of(List<String> lines) {
-        JsonArray all = new JsonArray();
-        lines.forEach(line -> all.add(JsonParser.parseString(line)));
+    Set<String> of(String output) {
         Set<String> facts = new TreeSet<>();
-        add("", all, facts);
+        add("", parse(output), facts);
         return facts;
+    }
+
+    /** The JSON values of an output, which follow each other with or without line breaks inside. */
+    static JsonArray parse(String output) {
+        JsonArray all = new JsonArray();
+        if (!output.isBlank()) {
+            new JsonStreamParser(output).forEachRemaining(all::add);
+        }
+        return all;
     }
 
     private void add(String path, JsonElement element, Set<String> facts) {

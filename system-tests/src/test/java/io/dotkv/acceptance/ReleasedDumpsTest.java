@@ -12,7 +12,6 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,8 +61,8 @@ final class ReleasedDumpsTest {
         assertThat(Run.of("backup", "verify", backups).exitCode()).isZero();
         Calls.command(node.endpoint(), "restore", backups, "--mode", "overwrite");
         assertHasTheDumpOf(release);
-        assertThat(Calls.command(node.endpoint(), "strict", "get", "{bank}ben", "-o", "json"))
-                .contains("\"value\":\"7\"");
+        assertThat(Calls.command(node.endpoint(), "strict", "get", "{bank}ben", "-o", "raw").strip())
+                .isEqualTo("7");
         assertThat(Long.parseLong(Calls.command(node.endpoint(), "next", "ids").strip()))
                 .isGreaterThan(10);
     }
@@ -75,7 +74,7 @@ final class ReleasedDumpsTest {
             JsonObject entry = JsonParser.parseString(line).getAsJsonObject();
             lastLines.put(entry.get("key") + " " + entry.get("rawKey"), line);
         }
-        assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "dump").lines().toList()))
-                .containsAll(JsonFacts.VALUES.of(List.copyOf(lastLines.values())));
+        assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "dump")))
+                .containsAll(JsonFacts.VALUES.of(String.join("\n", lastLines.values())));
     }
 }

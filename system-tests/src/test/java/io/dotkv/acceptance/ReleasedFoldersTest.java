@@ -32,8 +32,8 @@ final class ReleasedFoldersTest {
             node.awaitServing();
             assertThat(reads.differences(JsonFacts.VALUES, folder, "--endpoint", node.endpoint()))
                     .isEmpty();
-            assertThat(Calls.command(node.endpoint(), "scrub", "-o", "json"))
-                    .contains("\"damagedRows\":0", "\"unreadable\":0");
+            assertThat(JsonFacts.VALUES.of(Calls.command(node.endpoint(), "scrub", "-o", "json")))
+                    .contains("[0].damagedRows = 0", "[0].unreadable = 0");
 
             // The context of the release covers the two siblings that it saw, and no later value.
             String context = reads.answerTo("$ get siblings -o json").get("context").getAsString();

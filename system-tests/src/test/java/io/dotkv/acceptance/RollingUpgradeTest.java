@@ -25,7 +25,7 @@ final class RollingUpgradeTest {
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
-        try (RunningCluster cluster = new RunningCluster(3, node -> ofRelease(node).start())) {
+        try (RunningCluster cluster = new RunningCluster(3, node -> ofRelease(node).start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
             List<Workload> workloads = DrillTest.workloads(faults);
             try (Clients clients = new Clients(workloads, random)) {
@@ -41,8 +41,8 @@ final class RollingUpgradeTest {
             }
             workloads.forEach(Workload::check);
             Calls.command(cluster.endpoints(), "cluster", "converge", "--wait");
-            assertThat(Calls.command(cluster.endpoints(), "scrub", "-o", "json"))
-                    .contains("\"damagedRows\":0", "\"differences\":0");
+            assertThat(JsonFacts.VALUES.of(Calls.command(cluster.endpoints(), "scrub", "-o", "json")))
+                    .contains("[0].damagedRows = 0", "[0].differences = 0");
         }
     }
 

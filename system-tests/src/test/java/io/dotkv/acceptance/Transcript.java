@@ -1,5 +1,6 @@
 package io.dotkv.acceptance;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.dotkv.launcher.Run;
@@ -61,18 +62,17 @@ record Transcript(List<Step> steps) {
             if (run.exitCode() != step.exitCode) {
                 differences.add(step.line + ": exit code " + run.exitCode() + ", not " + step.exitCode + ": " + run.err());
             } else if (!step.json.isEmpty()) {
-                List<String> json = run.out().lines().toList();
-                Set<String> missing = new TreeSet<>(compared.of(step.json));
-                missing.removeAll(compared.of(json));
+                Set<String> missing = new TreeSet<>(compared.of(String.join("\n", step.json)));
+                missing.removeAll(compared.of(run.out()));
                 missing.forEach(fact -> differences.add(step.line + ": lacks " + fact));
-                json.forEach(line -> remember(line, fields));
+                JsonFacts.parse(run.out()).forEach(value -> remember(value, fields));
             }
         }
         return differences;
     }
 
-    private static void remember(String line, Map<String, String> fields) {
-        if (JsonParser.parseString(line) instanceof JsonObject object) {
+    private static void remember(JsonElement value, Map<String, String> fields) {
+        if (value instanceof JsonObject object) {
             PASSED_ON.stream().filter(object::has).forEach(name -> fields.put(name, object.get(name).getAsString()));
         }
     }
