@@ -1,12 +1,12 @@
 package io.dotkv.launcher;
 
-import io.dotkv.proto.storage.v1.Load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.cluster.v1.Departure;
 import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.cluster.v1.Phase;
+import io.dotkv.proto.storage.v1.Load;
 import io.dotkv.proto.storage.v1.PeerLag;
 import io.dotkv.proto.storage.v1.StorageHealth;
 import java.util.concurrent.ExecutorService;

@@ -39,7 +39,8 @@ final class CommandLineFacts {
         for (Method method : Class.forName("io.dotkv.launcher.Dotkv").getDeclaredMethods()) {
             if (method.getName().equals("commandLine")) {
                 method.setAccessible(true);
-                Object console = method.getParameterTypes()[0].getMethod("ofProcess").invoke(null);
+                Object console =
+                        method.getParameterTypes()[0].getMethod("ofProcess").invoke(null);
                 found.addCommand("dotkv", ((CommandLine) method.invoke(null, console)).getCommandSpec());
             }
         }
@@ -71,13 +72,14 @@ final class CommandLineFacts {
                     + (option.required() ? ", required" : ""));
         }
         String prefix = command + " " + option.longestName() + ": ";
-        String usual = Objects.toString(
-                option.defaultValue() != null ? option.defaultValue() : option.initialValue(), "");
+        String usual =
+                Objects.toString(option.defaultValue() != null ? option.defaultValue() : option.initialValue(), "");
         if (!List.of("", "[]", "{}", "false").contains(usual)) {
             facts.add(prefix + "default " + (usual.startsWith("${") ? usual : usual.toLowerCase(Locale.ROOT)));
         }
         if (option.completionCandidates() != null) {
-            option.completionCandidates().forEach(choice -> facts.add(prefix + "choice " + choice.toLowerCase(Locale.ROOT)));
+            option.completionCandidates()
+                    .forEach(choice -> facts.add(prefix + "choice " + choice.toLowerCase(Locale.ROOT)));
         }
     }
 }

@@ -3,8 +3,8 @@ package io.dotkv.acceptance;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonStreamParser;
 import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonStreamParser;
 import java.util.Set;
 import java.util.TreeSet;
 

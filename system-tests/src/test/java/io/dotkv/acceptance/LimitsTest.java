@@ -271,7 +271,10 @@ final class LimitsTest {
         }
 
         private GetResponse get(String key) {
-            return client(stub -> stub.get(GetRequest.newBuilder().setKey(key).setMaxAnswerBytes(4 * MIB).build()));
+            return client(stub -> stub.get(GetRequest.newBuilder()
+                    .setKey(key)
+                    .setMaxAnswerBytes(4 * MIB)
+                    .build()));
         }
 
         /** By a client that takes large answers, and says so. */

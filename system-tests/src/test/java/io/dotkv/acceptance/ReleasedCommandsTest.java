@@ -17,8 +17,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("acceptance")
 final class ReleasedCommandsTest {
     /** Where the second release differs from the first; see {@code docs/upgrade.md}. */
-    private static final List<String> CONFLICTS =
-            List.of("dotkv dump --format: default tsv", "dotkv dump --siblings: default newest", "dotkv node --block-cache-mib: default 64", "dotkv node --memtable-mib: default 64");
+    private static final List<String> CONFLICTS = List.of(
+            "dotkv dump --format: default tsv",
+            "dotkv dump --siblings: default newest",
+            "dotkv node --block-cache-mib: default 64",
+            "dotkv node --memtable-mib: default 64");
 
     /** Defaults that hold, and that picocli does not know: the command looks at the environment first. */
     private static final List<String> COMPUTED = List.of("dotkv health --endpoint: default localhost:3001");
@@ -30,7 +33,8 @@ final class ReleasedCommandsTest {
     @MethodSource(Release.ALL)
     void everyCommandOptionAndDefaultIsThere(Release release) throws ReflectiveOperationException {
         Set<String> offered = CommandLineFacts.all();
-        assertThat(release.lines("command-line.txt").stream().filter(fact -> !offered.contains(fact) && !COMPUTED.contains(fact)))
+        assertThat(release.lines("command-line.txt").stream()
+                        .filter(fact -> !offered.contains(fact) && !COMPUTED.contains(fact)))
                 .containsExactlyInAnyOrderElementsOf(release.isFirst() ? CONFLICTS : List.of());
     }
 

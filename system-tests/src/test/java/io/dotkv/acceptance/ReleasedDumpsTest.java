@@ -35,7 +35,9 @@ final class ReleasedDumpsTest {
         ScanRequest all = ScanRequest.newBuilder().setForm(Form.RAW).build();
         for (Entry entry : node.replication().scan(all).getEntriesList()) {
             var _ = node.replication()
-                    .delete(DeleteRequest.newBuilder().setRawKey(entry.getRawKey()).build());
+                    .delete(DeleteRequest.newBuilder()
+                            .setRawKey(entry.getRawKey())
+                            .build());
         }
     }
 
@@ -61,7 +63,8 @@ final class ReleasedDumpsTest {
         assertThat(Run.of("backup", "verify", backups).exitCode()).isZero();
         Calls.command(node.endpoint(), "restore", backups, "--mode", "overwrite");
         assertHasTheDumpOf(release);
-        assertThat(Calls.command(node.endpoint(), "strict", "get", "{bank}ben", "-o", "raw").strip())
+        assertThat(Calls.command(node.endpoint(), "strict", "get", "{bank}ben", "-o", "raw")
+                        .strip())
                 .isEqualTo("7");
         assertThat(Long.parseLong(Calls.command(node.endpoint(), "next", "ids").strip()))
                 .isGreaterThan(10);

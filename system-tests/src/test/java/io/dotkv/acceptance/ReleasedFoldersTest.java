@@ -36,7 +36,8 @@ final class ReleasedFoldersTest {
                     .contains("[0].damagedRows = 0", "[0].unreadable = 0");
 
             // The context of the release covers the two siblings that it saw, and no later value.
-            String context = reads.answerTo("$ get siblings -o json").get("context").getAsString();
+            String context =
+                    reads.answerTo("$ get siblings -o json").get("context").getAsString();
             Calls.put(node, "siblings", "merged", context, Consistency.QUORUM);
             Calls.put(node, "siblings", "concurrent", context, Consistency.QUORUM);
             assertThat(Calls.values(Calls.get(node, "siblings", Consistency.QUORUM)))
@@ -68,7 +69,8 @@ final class ReleasedFoldersTest {
             third.startWith("--seeds", first.endpoint(), "--expect", "3");
             first.awaitServing();
             Calls.await("all partitions have three replicas", () -> {
-                String status = Run.of("cluster", "status", "-o", "json", "-e", first.endpoint()).out();
+                String status = Run.of("cluster", "status", "-o", "json", "-e", first.endpoint())
+                        .out();
                 return status.contains("have 3 of 3 replicas") && status.contains("\"moves\":[]");
             });
             Calls.command(first.endpoint(), "cluster", "converge", "--wait");

@@ -23,8 +23,10 @@ final class ReleasedUsersTest {
     void createCertificates() {
         String ca = folder.resolve("ca").toString();
         certs = folder.resolve("certs").toString();
-        assertThat(Run.of("cert", "create-ca", ca, "--cluster", "shop").exitCode()).isZero();
-        assertThat(Run.of("cert", "create-node", "n1", "--ca", ca, "--host", "localhost", "--out", certs).exitCode())
+        assertThat(Run.of("cert", "create-ca", ca, "--cluster", "shop").exitCode())
+                .isZero();
+        assertThat(Run.of("cert", "create-node", "n1", "--ca", ca, "--host", "localhost", "--out", certs)
+                        .exitCode())
                 .isZero();
     }
 
@@ -33,7 +35,12 @@ final class ReleasedUsersTest {
     }
 
     private void awaitServing(RunningNode node) {
-        Calls.await("it serves", () -> !node.isAlive() || Run.of("health", "--certs", certs, "-e", node.endpoint()).exitCode() == 0);
+        Calls.await(
+                "it serves",
+                () -> !node.isAlive()
+                        || Run.of("health", "--certs", certs, "-e", node.endpoint())
+                                        .exitCode()
+                                == 0);
         assertThat(node.isAlive()).as(node.logTail()).isTrue();
     }
 
@@ -44,9 +51,11 @@ final class ReleasedUsersTest {
         try (RunningNode node = node()) {
             awaitServing(node.startWith("--accept-copy"));
             String token = release.file("web-token.txt").toString();
-            Run allowed = Run.of("get", "cart:42", "-o", "raw", "--certs", certs, "--token-file", token, "-e", node.endpoint());
+            Run allowed = Run.of(
+                    "get", "cart:42", "-o", "raw", "--certs", certs, "--token-file", token, "-e", node.endpoint());
             assertThat(allowed.out().strip()).as(allowed.err()).isEqualTo("apples");
-            Run revoked = Run.of("get", "shop:1", "-o", "json", "--certs", certs, "--token-file", token, "-e", node.endpoint());
+            Run revoked = Run.of(
+                    "get", "shop:1", "-o", "json", "--certs", certs, "--token-file", token, "-e", node.endpoint());
             assertThat(revoked.out()).contains("ROLE_MISSING");
         }
     }

@@ -1,6 +1,5 @@
 package io.dotkv.acceptance;
 
-import java.util.Set;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.CounterChange;
@@ -10,6 +9,7 @@ import io.dotkv.proto.replication.v1.SetChange;
 import io.dotkv.proto.replication.v1.UpdateRequest;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -85,7 +85,8 @@ final class RetriedWrites implements Workload {
             }));
             lastValues.forEach((key, value) -> Calls.await(
                     key + " is " + value + " through " + node.name(),
-                    () -> Set.copyOf(Calls.values(Calls.get(node, key, Consistency.ALL))).equals(Set.of(value))));
+                    () -> Set.copyOf(Calls.values(Calls.get(node, key, Consistency.ALL)))
+                            .equals(Set.of(value))));
         }
     }
 }

@@ -18,14 +18,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("acceptance")
 @EnabledIfSystemProperty(named = "dotkv.release", matches = ".+")
 final class RollingUpgradeTest {
-    private final String release = Path.of(System.getProperty("dotkv.release")).toAbsolutePath().toString();
+    private final String release =
+            Path.of(System.getProperty("dotkv.release")).toAbsolutePath().toString();
 
     @Test
     void everyWorkloadKeepsItsPromisesWhileTheNodesAreUpgraded() {
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
-        try (RunningCluster cluster = new RunningCluster(3, node -> ofRelease(node).start(), "--partitions", "16")) {
+        try (RunningCluster cluster =
+                new RunningCluster(3, node -> ofRelease(node).start(), "--partitions", "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
             List<Workload> workloads = DrillTest.workloads(faults);
             try (Clients clients = new Clients(workloads, random)) {
@@ -55,14 +57,21 @@ final class RollingUpgradeTest {
     private static void awaitWhole(RunningCluster cluster) {
         Calls.await(
                 "the cluster is whole",
-                () -> Run.of("cluster", "status", "--require", "whole", "-e", cluster.endpoints()).exitCode() == 0
+                () -> Run.of("cluster", "status", "--require", "whole", "-e", cluster.endpoints())
+                                        .exitCode()
+                                == 0
                         && cluster.nodes().stream()
-                                .allMatch(node -> node.storage().describe(DescribeRequest.getDefaultInstance()).getBoot() > 0));
+                                .allMatch(node -> node.storage()
+                                                .describe(DescribeRequest.getDefaultInstance())
+                                                .getBoot()
+                                        > 0));
     }
 
     private static void assertStatusTellsFormats(RunningCluster cluster) {
         long formats = cluster.nodes().stream()
-                .map(node -> node.storage().describe(DescribeRequest.getDefaultInstance()).getFormat())
+                .map(node -> node.storage()
+                        .describe(DescribeRequest.getDefaultInstance())
+                        .getFormat())
                 .distinct()
                 .count();
         assertThat(Calls.command(cluster.endpoints(), "cluster", "status", "-o", "json"))

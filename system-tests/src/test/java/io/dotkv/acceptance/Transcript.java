@@ -39,7 +39,10 @@ record Transcript(List<Step> steps) {
 
     /** What the release answered to a command. */
     JsonObject answerTo(String line) {
-        Step step = steps.stream().filter(each -> each.line.equals(line)).findFirst().orElseThrow();
+        Step step = steps.stream()
+                .filter(each -> each.line.equals(line))
+                .findFirst()
+                .orElseThrow();
         return JsonParser.parseString(step.json.getFirst()).getAsJsonObject();
     }
 
@@ -60,7 +63,8 @@ record Transcript(List<Step> steps) {
             }
             Run run = Run.of(words.toArray(String[]::new));
             if (run.exitCode() != step.exitCode) {
-                differences.add(step.line + ": exit code " + run.exitCode() + ", not " + step.exitCode + ": " + run.err());
+                differences.add(
+                        step.line + ": exit code " + run.exitCode() + ", not " + step.exitCode + ": " + run.err());
             } else if (!step.json.isEmpty()) {
                 Set<String> missing = new TreeSet<>(compared.of(String.join("\n", step.json)));
                 missing.removeAll(compared.of(run.out()));
@@ -73,7 +77,9 @@ record Transcript(List<Step> steps) {
 
     private static void remember(JsonElement value, Map<String, String> fields) {
         if (value instanceof JsonObject object) {
-            PASSED_ON.stream().filter(object::has).forEach(name -> fields.put(name, object.get(name).getAsString()));
+            PASSED_ON.stream()
+                    .filter(object::has)
+                    .forEach(name -> fields.put(name, object.get(name).getAsString()));
         }
     }
 }

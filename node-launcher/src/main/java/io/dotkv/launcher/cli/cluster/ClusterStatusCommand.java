@@ -160,7 +160,7 @@ public final class ClusterStatusCommand extends ConsoleCommand {
                 new ClusterSnapshot(members, views, layout, moves, security),
                 availability.verdict(),
                 Optional.of(availability),
- SingleCopies.of(replicaSets, up, wanted));
+                SingleCopies.of(replicaSets, up, wanted));
         if (!availability.serves()) {
             return ExitCode.UNAVAILABLE;
         }
@@ -181,7 +181,8 @@ public final class ClusterStatusCommand extends ConsoleCommand {
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
             case JSON ->
-                console.out().println(Json.of((Object) ClusterStatusJson.of(seen, lags, verdict, availability, copies)));
+                console.out()
+                        .println(Json.of((Object) ClusterStatusJson.of(seen, lags, verdict, availability, copies)));
             case TABLE -> {
                 if (watch) {
                     console.clearScreen();

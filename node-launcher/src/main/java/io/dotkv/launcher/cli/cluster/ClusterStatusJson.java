@@ -25,7 +25,11 @@ final class ClusterStatusJson {
      * @param availability what the cluster can serve; empty when none has formed
      */
     static Map<String, Object> of(
-            ClusterSnapshot seen, Map<String, NodeLag> lags, String verdict, Optional<Availability> availability, SingleCopies copies) {
+            ClusterSnapshot seen,
+            Map<String, NodeLag> lags,
+            String verdict,
+            Optional<Availability> availability,
+            SingleCopies copies) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("serves", availability.map(Availability::serves).orElse(false));
         json.put("verdict", verdict);

@@ -52,7 +52,8 @@ record NodeFormats(NavigableMap<Integer, List<String>> nodes, List<String> witho
             warnings.add("The cluster is mixed: " + formats + ". Finish the upgrade before you use new features.");
         }
         if (!withoutBoot.isEmpty()) {
-            warnings.add(String.join(", ", withoutBoot) + " cannot coordinate writes without a boot number. " + remedy());
+            warnings.add(
+                    String.join(", ", withoutBoot) + " cannot coordinate writes without a boot number. " + remedy());
         }
         return warnings;
     }

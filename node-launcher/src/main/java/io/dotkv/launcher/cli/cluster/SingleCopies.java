@@ -1,8 +1,8 @@
 package io.dotkv.launcher.cli.cluster;
 
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Counts the partitions of which one lost disk would lose data: those with one replica, and those of which only one
