@@ -1,7 +1,5 @@
 package io.dotkv.gossip;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.dotkv.gossip.rumour.Rumour;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
@@ -73,7 +71,7 @@ public final class GossipNetwork {
 
     /** Makes all nodes each other's peers, and lets them meet. */
     public void introduce() {
-        nodes.values().forEach(node -> assertThat(node.setPeers(peers)).isNotNull());
+        nodes.values().forEach(node -> expectSuccess(node.setPeers(peers)));
         time.runFor(2 * SECOND);
     }
 
@@ -114,6 +112,19 @@ public final class GossipNetwork {
         }
     }
 
+    /** A call that is refused fails the test as time goes on. */
+    public void expectSuccess(CompletionStage<?> call) {
+        var _ = call.whenComplete((_, failure) -> {
+            if (failure != null) {
+                time.schedule(
+                        () -> {
+                            throw new AssertionError("a call was refused", failure);
+                        },
+                        0);
+            }
+        });
+    }
+
     public SimulatedTime time() {
         return time;
     }
@@ -150,14 +161,14 @@ public final class GossipNetwork {
     }
 
     public void publish(String name, String topic, String subject, Bytes payload) {
-        assertThat(node(name).publish(topic, subject, payload)).isNotNull();
+        expectSuccess(node(name).publish(topic, subject, payload));
     }
 
     void publish(String name, String topic, String subject, Bytes payload, Duration lifetime) {
-        assertThat(node(name).publish(topic, subject, payload, lifetime)).isNotNull();
+        expectSuccess(node(name).publish(topic, subject, payload, lifetime));
     }
 
     public void listen(String name, String topic, Consumer<Rumour> listener) {
-        assertThat(node(name).subscribe(topic, listener)).isNotNull();
+        var _ = node(name).subscribe(topic, listener);
     }
 }

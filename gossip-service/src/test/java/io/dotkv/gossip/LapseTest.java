@@ -131,10 +131,10 @@ class LapseTest {
     void aNodeWhoseClockIsBehindKeepsASubjectForItselfAloneUntilItsClockGetsThere() throws IOException {
         network.startMany(4);
         LocalGossip slow = network.start("slow", GenerationStore.inMemory(), behind(Duration.ofMinutes(5)));
-        assertThat(slow.setPeers(network.peers())).isNotNull();
+        network.expectSuccess(slow.setPeers(network.peers()));
         List<Peer> all = new ArrayList<>(network.peers());
         all.add(new Peer("slow", "slow"));
-        assertThat(network.node("n0").setPeers(all)).isNotNull();
+        network.expectSuccess(network.node("n0").setPeers(all));
         network.publish("n1", "topic", "s", Bytes.EMPTY, Duration.ofMinutes(1));
         time.runFor(90 * SECOND);
         Set<String> heardAfterIt = network.hearers("topic");

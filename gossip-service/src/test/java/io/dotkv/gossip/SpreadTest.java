@@ -1,6 +1,7 @@
 package io.dotkv.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.gossip.rumour.Rumour;
 import io.dotkv.gossip.rumour.Version;
@@ -81,9 +82,8 @@ class SpreadTest {
         time.runFor(10 * SECOND);
         LocalGossip fresh = network.start("fresh", GenerationStore.inMemory(), time);
         Set<String> subjects = new HashSet<>();
-        assertThat(fresh.subscribe("topic", rumour -> subjects.add(rumour.subject())))
-                .isNotNull();
-        assertThat(fresh.setPeers(network.peers())).isNotNull();
+        var _ = fresh.subscribe("topic", rumour -> subjects.add(rumour.subject()));
+        network.expectSuccess(fresh.setPeers(network.peers()));
         assertThat(time.runUntil(() -> subjects.size() == 500, SECOND)).isTrue();
     }
 
@@ -93,14 +93,12 @@ class SpreadTest {
         GenerationStore generations = GenerationStore.inMemory();
         generations.save(time.wallMillis() + 1_000_000);
         List<Long> seen = new ArrayList<>();
-        assertThat(network.node("n0")
-                        .subscribe("topic", rumour -> seen.add(rumour.version().generation())))
-                .isNotNull();
+        var _ = network.node("n0")
+                .subscribe("topic", rumour -> seen.add(rumour.version().generation()));
         for (int life = 0; life < 3; life++) {
             LocalGossip publisher = network.start("publisher", generations, time);
-            assertThat(publisher.setPeers(network.peers())).isNotNull();
-            assertThat(publisher.publish("topic", "s", Bytes.utf8("life " + life)))
-                    .isNotNull();
+            network.expectSuccess(publisher.setPeers(network.peers()));
+            network.expectSuccess(publisher.publish("topic", "s", Bytes.utf8("life " + life)));
             time.runFor(2 * SECOND);
             publisher.close();
         }
@@ -217,8 +215,8 @@ class SpreadTest {
         var closed = node.subscribe("topic", rumour -> heard.add("closed"));
         var open = node.subscribe("topic", rumour -> heard.add(rumour.subject()));
         closed.close();
-        assertThat(node.publish("topic", "s", Bytes.EMPTY)).isNotNull();
-        assertThat(node.publish("other topic", "x", Bytes.EMPTY)).isNotNull();
+        network.expectSuccess(node.publish("topic", "s", Bytes.EMPTY));
+        network.expectSuccess(node.publish("other topic", "x", Bytes.EMPTY));
         time.runFor(SECOND);
         assertThat(heard).containsExactly("s");
         failing.close();
@@ -235,5 +233,15 @@ class SpreadTest {
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
                 .withMessageContaining("the gossip layer of n0 has stopped");
+    }
+
+    @Test
+    void aRefusedPublicationFailsTheTestThatMadeIt() throws IOException {
+        network.startMany(1);
+        network.node("n0").close();
+
+        network.publish("n0", "topic", "s", Bytes.EMPTY);
+
+        assertThatThrownBy(() -> time.runFor(SECOND)).hasMessage("a call was refused");
     }
 }

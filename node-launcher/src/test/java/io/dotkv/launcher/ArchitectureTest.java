@@ -19,18 +19,23 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.FileWriter;
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the house standing: which floor may know which, and what the cores may not call. */
 class ArchitectureTest {
@@ -69,7 +74,6 @@ class ArchitectureTest {
     static Stream<Arguments> floors() {
         return Stream.of(
                 Arguments.of("kernel", List.of()),
-                Arguments.of("proto", List.of()),
                 Arguments.of("wire", List.of("kernel")),
                 Arguments.of("storage", List.of("kernel", "proto", "wire")),
                 Arguments.of("gossip", List.of("kernel", "proto", "wire")),
@@ -104,20 +108,21 @@ class ArchitectureTest {
                 .because("messages never travel inward"));
     }
 
-    @Test
-    void theCommandLineSpeaksToNodesThroughGrpcAlone() {
-        check(noClasses()
-                .that()
-                .resideInAnyPackage(
-                        "io.dotkv.launcher.cli..",
-                        "io.dotkv.launcher.client..",
-                        "io.dotkv.launcher.bench..",
-                        "io.dotkv.launcher.demo..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.dotkv.storage..", "io.dotkv.gossip..", "io.dotkv.cluster..", "io.dotkv.replication..")
-                .because("what the command line can do, any client can do"));
+    /**
+     * What the command line can do, any client can do: it speaks to nodes through gRPC. The sources are read, because
+     * the compiler leaves no trace of a constant's class.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"cli", "client", "bench", "demo", "transfer"})
+    void theCommandLineTakesFromTheLayersOnlyTwoLimitsAndTheCodecOfRows(String part) throws IOException {
+        Pattern ofLayer = Pattern.compile("io\\.dotkv\\.(?:storage|gossip|cluster|replication)\\.[a-z.]*([A-Z]\\w*)");
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/dotkv/launcher", part))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(ofLayer.matcher(Files.readString(file)).results().map(type -> type.group(1)))
+                        .as("types of layers in %s", file)
+                        .isSubsetOf("Formation", "MoveSettings", "ContentCodec");
+            }
+        }
     }
 
     @Test
@@ -227,6 +232,6 @@ class ArchitectureTest {
     }
 
     private static void check(ArchRule rule) {
-        rule.allowEmptyShould(true).check(EVERYTHING);
+        rule.check(EVERYTHING);
     }
 }

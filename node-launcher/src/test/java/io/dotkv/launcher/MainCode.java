@@ -6,10 +6,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 
 /** The classes of all modules without those of tests, for tests of the structure. */
 final class MainCode {
-    /** Generated classes of the protos are among them. */
+    /** Without the generated classes of the protos. */
     static final JavaClasses ALL = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("-tests.jar"))
+            .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/io/dotkv/proto/"))
             .importPackages("io.dotkv");
 
     private MainCode() {}

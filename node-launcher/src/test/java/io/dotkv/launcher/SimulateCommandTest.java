@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @Tag("simulation")
 class SimulateCommandTest {
@@ -16,7 +17,9 @@ class SimulateCommandTest {
         assertThat(second.out()).isEqualTo(first.out());
     }
 
+    /** The command first runs all seeds that failed once, as {@code RunTest} does. */
     @Test
+    @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
     void freshSeedsRunForTheTimeThatIsGiven() {
         Run run = Run.of("sim", "--seconds", "1");
         assertThat(run.exitCode()).isZero();

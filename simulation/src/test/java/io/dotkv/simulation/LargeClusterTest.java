@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.cluster.register.format.RegisterFormat;
 import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.Locale;
@@ -23,7 +24,7 @@ class LargeClusterTest {
 
     @Test
     void theMessagesOfAnIdleNodeDependOnItsPartitionsAndNotOnTheSizeOfTheCluster() {
-        int nodes = Integer.getInteger("dotkv.large.nodes", 32);
+        int nodes = Integer.getInteger("dotkv.large.nodes", Soak.size(16, 32));
         double small = measure(8, 1);
         assertThat(measure(nodes, nodes > 100 ? 10 : 1)).isLessThan(2 * small);
     }

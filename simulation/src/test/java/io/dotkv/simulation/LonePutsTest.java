@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class LonePutsTest {
     private static final Map<Fault, Long> DEATHS =
             Map.of(Fault.KILL, 4 * World.SECOND, Fault.STOP, 9 * World.SECOND, Fault.PAUSE, 9 * World.SECOND);
-    private final int seeds = Integer.getInteger("dotkv.lone.seeds", 20);
+    private final int seeds = Integer.getInteger("dotkv.lone.seeds", Soak.size(10, 20));
 
     @Test
     void aClientThatOnlyPutsOneAfterTheOtherAtQuorumSeesHardlyAnySiblingsOfItsOwn() {

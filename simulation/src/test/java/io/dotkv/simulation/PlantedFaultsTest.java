@@ -2,7 +2,7 @@ package io.dotkv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.simulation.history.Violation;
+import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.invariant.RequestsEnd;
 import io.dotkv.simulation.invariant.data.AcknowledgedWritesSurvive;
@@ -29,8 +29,6 @@ import io.dotkv.simulation.invariant.member.OneCluster;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.Storage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -48,18 +46,9 @@ class PlantedFaultsTest {
             this(fault, invariant.getSimpleName(), seeds, fittings);
         }
 
-        /** The first seed whose run finds it, or 0. */
-        int foundAt(List<String> otherFinds) {
-            for (int seed = 1; seed <= seeds; seed++) {
-                RunResult result = Run.of(seed, RunOptions.defaults().withFittings(fittings.get()));
-                for (Violation violation : result.violations()) {
-                    if (violation.invariant().equals(invariant)) {
-                        return seed;
-                    }
-                    otherFinds.add(violation.invariant());
-                }
-            }
-            return 0;
+        boolean showsAt(long seed) {
+            return Run.of(seed, RunOptions.defaults().withFittings(fittings.get())).violations().stream()
+                    .anyMatch(violation -> violation.invariant().equals(invariant));
         }
 
         @Override
@@ -193,13 +182,7 @@ class PlantedFaultsTest {
     @ParameterizedTest
     @MethodSource("faults")
     void everyPlantedFaultIsFoundByItsInvariant(Planted planted) {
-        List<String> otherFinds = new ArrayList<>();
-        int seed = planted.foundAt(otherFinds);
-        System.out.println("Planted: " + planted + "; found by " + planted.invariant + " at seed " + seed + " of "
-                + planted.seeds + "; on the way by " + otherFinds);
-        assertThat(seed)
-                .as("%s: to be found within %d seeds; others found %s", planted, planted.seeds, otherFinds)
-                .isPositive();
+        PlantedSeeds.of(PlantedFaultsTest.class).assertFound(planted.fault, planted.seeds, planted::showsAt);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dotkv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.system.WatchedRun;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,17 +12,18 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs of whole clusters: seeds that failed once, a fixed set, and fresh ones for {@code dotkv.simulation.seconds}, 0
- * by default. {@code dotkv.seed} runs one seed alone.
+ * Runs of whole clusters: seeds that failed once, a fixed set, and fresh ones for {@code dotkv.simulation.seconds}.
+ * {@code dotkv.seed} runs one seed alone.
  */
 @Tag("simulation")
 class RunTest {
-    private static final int FIXED = 150;
+    private static final int FIXED = Soak.size(25, 150);
 
     static Stream<KnownSeeds.Known> knownSeeds() {
         return Stream.concat(
@@ -46,7 +48,7 @@ class RunTest {
     @EnumSource(names = {"STRICT", "FEEDS"})
     void everythingHoldsWithOtherWorkloads(RunOptions.Workload workload) {
         RunOptions options = RunOptions.defaults().withDataLoss().with(workload);
-        for (long seed = 1; seed <= 40; seed++) {
+        for (long seed = 1; seed <= Soak.size(6, 40); seed++) {
             assertThat(WatchedRun.of(seed, options).violations())
                     .as("dotkv sim --data-loss --workload %s --seed %d", workload, seed)
                     .isEmpty();
@@ -55,21 +57,31 @@ class RunTest {
     }
 
     @Test
-    void everythingHoldsInAFixedSetOfRuns() {
-        LongStream.rangeClosed(1, FIXED).forEach(seed -> assertHolds(WatchedRun.of(seed, RunOptions.defaults())));
+    void everythingHoldsInAFixedSetOfRunsThatDifferAndGetWorkDone() {
+        List<RunResult> results = LongStream.rangeClosed(1, FIXED)
+                .mapToObj(seed -> WatchedRun.of(seed, RunOptions.defaults()))
+                .toList();
+
+        results.forEach(RunTest::assertHolds);
+        assertThat(results).extracting(RunResult::traceHash).doesNotHaveDuplicates();
+        assertThat(results.stream().mapToLong(RunResult::writes).sum()).isGreaterThan(50L * FIXED);
+        assertThat(results.stream().mapToLong(RunResult::reads).sum()).isGreaterThan(25L * FIXED);
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "dotkv.seed", matches = "-?\\d+")
+    void everythingHoldsWithTheGivenSeed() {
+        assertHolds(WatchedRun.of(Long.getLong("dotkv.seed"), RunOptions.defaults()));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "dotkv.simulation.seconds", matches = "\\d+")
     void everythingHoldsInFreshRuns() {
-        Long only = Long.getLong("dotkv.seed");
-        if (only != null) {
-            assertHolds(WatchedRun.of(only, RunOptions.defaults()));
-            return;
-        }
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("dotkv.simulation.seconds", 0));
-        for (long seed = System.nanoTime() >>> 1; System.nanoTime() < end; seed++) {
-            assertHolds(WatchedRun.of(seed, RunOptions.defaults()));
-        }
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("dotkv.simulation.seconds"));
+        long seed = System.nanoTime() >>> 1;
+        do {
+            assertHolds(WatchedRun.of(seed++, RunOptions.defaults()));
+        } while (System.nanoTime() < end);
     }
 
     private static void assertHolds(RunResult result) {
@@ -80,7 +92,7 @@ class RunTest {
 
     @Test
     void theSameSeedGivesTheSameTrace() {
-        for (long seed = 101; seed <= 105; seed++) {
+        for (long seed = 101; seed <= Soak.size(101, 105); seed++) {
             List<String> first = traceOf(seed);
             List<String> second = traceOf(seed);
             assertThat(second).isEqualTo(first);
@@ -98,25 +110,8 @@ class RunTest {
 
     @Test
     void theSameSeedGivesTheSameTraceInAnotherProcess() throws IOException {
-        assertThat(TraceHashes.ofAnotherProcess()).isEqualTo(TraceHashes.hashes());
-    }
-
-    @Test
-    void differentSeedsGiveDifferentRuns() {
-        assertThat(LongStream.rangeClosed(1, 10)
-                        .map(seed -> Run.of(seed, RunOptions.defaults()).traceHash())
-                        .distinct()
-                        .count())
-                .isEqualTo(10);
-    }
-
-    @Test
-    void clientsGetWorkDone() {
-        List<RunResult> results = LongStream.rangeClosed(1, 20)
-                .mapToObj(seed -> Run.of(seed, RunOptions.defaults()))
-                .toList();
-        assertThat(results.stream().mapToLong(RunResult::writes).sum()).isGreaterThan(1_000);
-        assertThat(results.stream().mapToLong(RunResult::reads).sum()).isGreaterThan(500);
+        int seeds = Soak.size(2, 6);
+        assertThat(TraceHashes.ofAnotherProcess(seeds)).hasSize(seeds).isEqualTo(TraceHashes.hashes(seeds));
     }
 
     @Test

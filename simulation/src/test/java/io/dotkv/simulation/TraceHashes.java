@@ -8,16 +8,14 @@ import java.util.stream.LongStream;
 
 /** Prints the hashes of some traces: the same in every process, whatever its objects' identities and its salts are. */
 final class TraceHashes {
-    private static final long SEEDS = 6;
-
     private TraceHashes() {}
 
     public static void main(String[] arguments) {
-        hashes().forEach(System.out::println);
+        hashes(Integer.parseInt(arguments[0])).forEach(System.out::println);
     }
 
-    static List<String> hashes() {
-        return LongStream.rangeClosed(201, 200 + SEEDS)
+    static List<String> hashes(int seeds) {
+        return LongStream.rangeClosed(201, 200 + seeds)
                 .mapToObj(seed -> Run.of(
                         seed,
                         seed % 2 == 0
@@ -28,15 +26,17 @@ final class TraceHashes {
     }
 
     /** The same from another Java virtual machine, in which all objects have one identity hash. */
-    static List<String> ofAnotherProcess() throws IOException {
+    static List<String> ofAnotherProcess(int seeds) throws IOException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UnlockExperimentalVMOptions",
                         "-XX:hashCode=2",
+                        "-XX:TieredStopAtLevel=1",
                         "-Xmx512m",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        TraceHashes.class.getName())
+                        TraceHashes.class.getName(),
+                        Integer.toString(seeds))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)

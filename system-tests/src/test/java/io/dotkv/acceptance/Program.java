@@ -1,5 +1,6 @@
 package io.dotkv.acceptance;
 
+import io.dotkv.kernel.testkit.Soak;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +12,7 @@ import java.util.List;
 /** Runs the packaged program, {@code bin/dotkv}, as a process of its own. */
 final class Program {
     /** Whether tests take their long form, as in {@code make soak}. */
-    static final boolean SOAK = "full".equals(System.getProperty("dotkv.figures"));
+    static final boolean SOAK = Soak.IS_ON;
 
     /** The start script. Tests run in the folder of their module. */
     static final Path SCRIPT = Path.of(System.getProperty("dotkv.program", "../bin/dotkv"))

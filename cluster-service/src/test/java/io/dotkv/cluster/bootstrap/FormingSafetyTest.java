@@ -14,6 +14,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class FormingSafetyTest {
+    private static final int RUNS = Soak.size(5_000, 20_000);
+
     private static final int STEPS = 400;
 
     private final List<Node> nodes = new ArrayList<>();
@@ -80,22 +83,22 @@ class FormingSafetyTest {
 
     @Test
     void aMajorityOfTheNodesNeverAgreesOnTwoClusters() {
-        Seeds.run(20_000, draw -> {
+        Seeds.run(RUNS, draw -> {
             long seed = draw.nextInt(Integer.MAX_VALUE);
             int count = 3 + (int) (seed % 4);
             run(seed, count, count / 2 + 1, false);
         });
-        assertThat(formed).isGreaterThan(5_000);
+        assertThat(formed).isGreaterThan(RUNS / 4);
     }
 
     @Test
     void allNodesTogetherNeverAgreeOnTwoClustersEvenWhenDisksAreLost() {
-        Seeds.run(20_000, draw -> {
+        Seeds.run(RUNS, draw -> {
             long seed = draw.nextInt(Integer.MAX_VALUE);
             int count = 2 + (int) (seed % 4);
             run(seed, count, count, true);
         });
-        assertThat(formed).isGreaterThan(5_000);
+        assertThat(formed).isGreaterThan(RUNS / 4);
     }
 
     /** A promise that gave way to another counts all the same: what it was given to may be complete. */

@@ -7,6 +7,7 @@ import io.dotkv.cluster.ClusterStore;
 import io.dotkv.cluster.PeerRefusedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.AskAcceptorRequest;
@@ -192,7 +193,7 @@ class BadInputTest {
                 .map(each -> (MethodDescriptor<?, ?>) each)
                 .toList()) {
             boolean isStream = method.getType() != MethodDescriptor.MethodType.UNARY;
-            for (int i = 0; i < (isStream ? 200 : 2_000); i++) {
+            for (int i = 0; i < (isStream ? 1 : 10) * Soak.size(30, 200); i++) {
                 byte[] bytes = mangled(i);
                 // Bytes that are no message at all are refused before any layer sees them.
                 if (isReadable(method, bytes)) {

@@ -9,6 +9,7 @@ import io.dotkv.cluster.local.SimulatedNode;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -118,7 +119,7 @@ class FormationTest {
     /** Losses, one-way cuts, crashes at any moment with restarts from disk, and disks lost, while the cluster forms. */
     @Test
     void allExpectedNodesNeverFormTwoClustersWhateverHappens() {
-        Seeds.run(1_500, random -> {
+        Seeds.run(Soak.size(200, 1_500), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             int count = 2 + (int) (seed % 4);
             SimulatedCluster cluster = SimulatedCluster.of(count, count, seed);
@@ -130,7 +131,7 @@ class FormationTest {
     /** The same with more nodes than expected, where another set of founders may come up while one is being asked. */
     @Test
     void aMajorityOfTheNodesNeverFormsTwoClustersWhateverHappens() {
-        Seeds.run(1_000, random -> {
+        Seeds.run(Soak.size(120, 1_000), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             int count = 3 + (int) (seed % 3);
             SimulatedCluster cluster = SimulatedCluster.of(count, count / 2 + 1, seed);

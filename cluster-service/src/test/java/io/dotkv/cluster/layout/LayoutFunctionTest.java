@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LayoutFunctionTest {
-    private static final int HISTORIES = 1_000;
+    private static final int HISTORIES = Soak.size(250, 1_000);
 
     @Test
     void everyLayoutOfARandomHistoryIsSpreadAndBalanced() {

@@ -23,9 +23,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class DurableStateTest {
     private static final List<NodeId> FOUNDERS = List.of(new NodeId("a"), new NodeId("b"));
     private static final DurableState STATE = new DurableState(

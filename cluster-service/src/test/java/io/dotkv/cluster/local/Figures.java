@@ -1,6 +1,7 @@
 package io.dotkv.cluster.local;
 
 import io.dotkv.cluster.ClusterSettings;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.function.UnaryOperator;
 /** What the tests that measure have in common. */
 final class Figures {
     /** Whether the large versions run, and not the small ones of the build. */
-    static final boolean FULL = "full".equals(System.getProperty("dotkv.figures"));
+    static final boolean FULL = Soak.IS_ON;
 
     static final UnaryOperator<ClusterSettings> DEFAULTS = UnaryOperator.identity();
 

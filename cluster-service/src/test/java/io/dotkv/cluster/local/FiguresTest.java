@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class FiguresTest {
+    private static final int STARVED = FULL ? 20 : 6;
+    private static final int WITH_STARVED = 5 * STARVED;
     private static final double STARVED_HOURS = Double.parseDouble(System.getProperty("dotkv.figures.hours", "10"));
 
     @Test
@@ -80,7 +82,7 @@ class FiguresTest {
     }
 
     private static int deathsByLossAndPauses(int count) {
-        double hours = FULL ? 24 : 1;
+        double hours = FULL ? 24 : 0.3;
         SimulatedCluster cluster = SimulatedCluster.large(count, 5, DEFAULTS);
         cluster.network().lose(10);
         cluster.nodes().forEach(node -> pauseNowAndThen(cluster, node));
@@ -122,15 +124,15 @@ class FiguresTest {
     private static double deathsPerNodeHour(String what, UnaryOperator<ClusterSettings> adjustment, double hours) {
         int dead = 0;
         for (int run = 0; run < hours; run++) {
-            SimulatedCluster cluster = SimulatedCluster.large(100, 9 + run, adjustment);
-            cluster.nodes().subList(40, 60).forEach(node -> starve(cluster, node));
+            SimulatedCluster cluster = SimulatedCluster.large(WITH_STARVED, 9 + run, adjustment);
+            cluster.nodes().subList(2 * STARVED, 3 * STARVED).forEach(node -> starve(cluster, node));
             cluster.run(Math.min(1, hours - run) * 3_600);
             dead += cluster.falselyDead().size();
             say(
-                    "100 nodes, 20 of them starved, %s: %d declared dead in %.0f node-hours",
-                    what, dead, 100 * Math.min(run + 1, hours));
+                    "%d nodes, %d of them starved, %s: %d declared dead in %.0f node-hours",
+                    WITH_STARVED, STARVED, what, dead, WITH_STARVED * Math.min(run + 1, hours));
         }
-        return dead / (100 * hours);
+        return dead / (WITH_STARVED * hours);
     }
 
     /* Runs for up to a second, then gets no processor for up to 4 s, and so on. */

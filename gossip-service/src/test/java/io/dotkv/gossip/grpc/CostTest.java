@@ -11,6 +11,7 @@ import io.dotkv.gossip.rumour.Digest;
 import io.dotkv.gossip.rumour.Rumour;
 import io.dotkv.gossip.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.testkit.Soak;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,12 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the broadcast costs and how fast it is, in clusters of 10, 100 and 1,000 nodes on virtual time. Bytes are those
- * of the encoded messages. Prints the tables of {@code docs/gossip.md}.
+ * What the broadcast costs and how fast it is, in clusters of 10, 100 and (in the long form) 1,000 nodes on virtual
+ * time. Bytes are those of the encoded messages. Prints the tables of {@code docs/gossip.md}.
  */
 @Tag("integration")
 class CostTest {
-    private static final int[] SIZES = {10, 100, 1_000};
+    private static final int[] SIZES = Soak.IS_ON ? new int[] {10, 100, 1_000} : new int[] {10, 100};
     private static final long ROUND_NANOS = SECOND / 5;
     private static final int RUMOURS = 10;
     private static final int REST_SECONDS = 100;
@@ -104,8 +105,7 @@ class CostTest {
             String subject = "s" + i;
             String publisher = "n" + network.random().nextInt(nodes);
             long before = network.time().monotonicNanos();
-            assertThat(network.node(publisher).publish("topic", subject, PAYLOAD))
-                    .isNotNull();
+            network.expectSuccess(network.node(publisher).publish("topic", subject, PAYLOAD));
             assertThat(network.time()
                             .runUntil(
                                     () -> heard.getOrDefault(subject, Set.of()).size() == nodes, 60 * SECOND))
@@ -179,9 +179,8 @@ class CostTest {
         }
         GossipExchange everything = new GossipExchange("somebody", rumours, Digest.NOTHING);
         for (Peer peer : network.peers()) {
-            assertThat(network.node(peer.name()).exchange(everything)).isNotNull();
-            assertThat(network.node(peer.name()).setPeers(List.of(new Peer("nobody", "nowhere"))))
-                    .isNotNull();
+            network.expectSuccess(network.node(peer.name()).exchange(everything));
+            network.expectSuccess(network.node(peer.name()).setPeers(List.of(new Peer("nobody", "nowhere"))));
         }
         network.time().runFor(60 * SECOND);
     }
@@ -208,14 +207,14 @@ class CostTest {
         network.startStrangers(2);
         tellAll(network, subjects);
         Rumour newer = new Rumour("members", "n0", PAYLOAD, new Version(2, 1, "n0"), Rumour.NEVER);
-        assertThat(network.node("n0").exchange(new GossipExchange("somebody", List.of(newer), Digest.NOTHING)))
-                .isNotNull();
+        network.expectSuccess(
+                network.node("n0").exchange(new GossipExchange("somebody", List.of(newer), Digest.NOTHING)));
         network.time().runFor(60 * SECOND);
         Set<Version> heard = new HashSet<>();
         network.listen("n1", "members", rumour -> heard.add(rumour.version()));
         network.time().runFor(SECOND);
         meter.begin();
-        assertThat(network.node("n0").setPeers(network.peers())).isNotNull();
+        network.expectSuccess(network.node("n0").setPeers(network.peers()));
         assertThat(network.time().runUntil(() -> heard.contains(newer.version()), 10 * SECOND))
                 .isTrue();
         return meter.sizeBytes;

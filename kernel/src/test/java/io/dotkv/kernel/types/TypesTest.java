@@ -8,6 +8,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * each test tries, and a soak takes ten millions.
  */
 class TypesTest {
-    private static final int CASES = Integer.getInteger("dotkv.cases", 50_000);
+    private static final int CASES = Integer.getInteger("dotkv.cases", Soak.size(20_000, 50_000));
 
     /** So many states are compared in one history, at least in the mean. */
     private static final int CASES_IN_A_HISTORY = 25;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.register.paxos.Ballot;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The cluster register on virtual time against all faults at once: what clients were told is linearizable, no ballot
  * has two values, every value descends from those that were chosen before, and when the faults end it answers. A
- * million runs are {@code -Ddotkv.seeds=334}.
+ * million runs are {@code -Ddotkv.figures=full -Ddotkv.seeds=334}.
  */
 @Tag("simulation")
 class RegisterSimulationTest {
@@ -23,7 +25,7 @@ class RegisterSimulationTest {
 
     @Test
     void whatIsChosenStaysChosenAndEveryHistoryIsLinearizable() {
-        int runs = 3_000;
+        int runs = Soak.size(600, 3_000);
         Seeds.run(runs, random -> {
             RegisterWorld world = new RegisterWorld(random, PlantedFault.NONE);
             world.run();
@@ -38,7 +40,7 @@ class RegisterSimulationTest {
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        Seeds.run(100, random -> {
+        Seeds.run(Soak.size(20, 100), random -> {
             long seed = random.nextLong();
             assertThat(accepted(seed)).isEqualTo(accepted(seed));
         });
@@ -53,13 +55,13 @@ class RegisterSimulationTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aPlantedFaultIsFound(PlantedFault fault) {
-        for (long seed = 1; seed <= fault.seeds(); seed++) {
+        PlantedSeeds.of(RegisterSimulationTest.class).assertFound(fault.name(), fault.seeds(), seed -> {
             try {
                 new RegisterWorld(new SeededRandom(seed), fault).run();
+                return false;
             } catch (AssertionError found) {
-                return;
+                return true;
             }
-        }
-        throw new AssertionError(fault + " was not found by " + fault.seeds() + " seeds");
+        });
     }
 }

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.MutationListener;
 import io.dotkv.storage.Outcome;
@@ -61,7 +62,7 @@ class BadInputTest {
     void everyRpcAnswersEveryKindOfBytesByAStatus() throws Exception {
         ScriptedStorage storage = new ReadyStorage();
         try (Loopback both = new Loopback(storage)) {
-            Seeds.run(60, random -> {
+            Seeds.run(Soak.size(15, 60), random -> {
                 for (MethodDescriptor<?, ?> method :
                         StorageServiceGrpc.getServiceDescriptor().getMethods()) {
                     Status status = call(both, method, garbage(random));

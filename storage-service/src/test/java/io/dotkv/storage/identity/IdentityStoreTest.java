@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("integration")
 class IdentityStoreTest {
     private static final Identity IDENTITY = new Identity(
             new Owner("c".repeat(32), "n1", 1), 7, List.of(3L, -9L), "5eed", "boot of the machine", true, true, 300);

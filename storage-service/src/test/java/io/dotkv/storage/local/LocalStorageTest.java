@@ -39,10 +39,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One storage on RocksDB: what it does with each request, and what it refuses. */
+@Tag("integration")
 class LocalStorageTest {
     private final Path folder;
 

@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.Soak;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("simulation")
 class CrashMatrixTest {
     private static final int STEPS = 100;
-    private static final long RUNS = 10 * Long.getLong("dotkv.seeds", 1);
+    private static final long RUNS = Soak.size(3, 10) * Long.getLong("dotkv.seeds", 1);
 
     /** Every loss with and without periodic syncs, of one process and of two. */
     static Stream<Arguments> ends() {
@@ -54,7 +55,7 @@ class CrashMatrixTest {
                 "%s, %s, %s: %,d points, %d failed%n",
                 loss, periodic ? "periodic" : "sync", takesAnother ? "two at once" : "one", points, failed.size());
         assertThat(failed).isEmpty();
-        assertThat(points).as("runs in which the process ended as planned").isGreaterThan(10);
+        assertThat(points).as("runs in which the process ended as planned").isGreaterThan(RUNS);
     }
 
     /* Whether the process ended as planned: what must not be lost, since others have not caught up, is not. */

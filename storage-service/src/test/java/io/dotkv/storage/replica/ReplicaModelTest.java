@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.storage.replica.pull.CatchUpTest;
 import java.util.List;
@@ -74,19 +75,13 @@ class ReplicaModelTest {
                 "OUTDATED_DISKS_ARE_USED"
             })
     void theModelNoticesEveryBrokenRule(Fault fault) {
-        assertThat(seedThatNotices(fault))
-                .as("a seed under which %s shows", fault)
-                .isPositive();
-    }
-
-    private static long seedThatNotices(Fault fault) {
-        for (long seed = 1; seed <= SEEDS_PER_FAULT; seed++) {
+        PlantedSeeds.of(ReplicaModelTest.class).assertFound(fault.name(), SEEDS_PER_FAULT, seed -> {
             try {
                 new ReplicaModel(new SeededRandom(seed), fault).run(STEPS_WITH_A_FAULT);
+                return false;
             } catch (AssertionError broken) {
-                return seed;
+                return true;
             }
-        }
-        return 0;
+        });
     }
 }

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Readers on other threads while a writer commits. The writer's n-th event puts the key n mod 7, so a clock that has n
  * events says exactly which of them each key must show.
  */
+@Tag("integration")
 class ReplicaReadersTest {
     private static final int KEYS = 7;
     private static final Actor WRITER = new Actor(1, 1);
