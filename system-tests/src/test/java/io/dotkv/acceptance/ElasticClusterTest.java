@@ -57,7 +57,10 @@ final class ElasticClusterTest {
 
     @Test
     void aClusterGrowsAndShrinksWhileClientsWriteAndRead() throws Exception {
-        try (RunningCluster cluster = new RunningCluster("--rebalance-after", "500ms");
+        int all = Program.SOAK ? PARTITIONS : 16;
+        int share = all * 3 / 4;
+        int rest = all * 2 / 3;
+        try (RunningCluster cluster = new RunningCluster("--rebalance-after", "500ms", "--partitions", "" + all);
                 RunningNode n4 = cluster.further("n4", cluster.folder());
                 ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
                 AutoCloseable _ = () -> enough.set(true)) {
@@ -69,25 +72,25 @@ final class ElasticClusterTest {
 
             String n2 = cluster.node(2).endpoint();
             assertThat(Calls.command(n2, "cluster", "plan", "--join", "n4"))
-                    .contains("192 partitions would move")
+                    .contains(share + " partitions would move")
                     .containsPattern("n4 would copy about 2,\\d+ keys");
             endpoints.add(n4.start().awaitServing());
-            awaitShares(cluster.node(2), Map.of("n1", 192, "n2", 192, "n3", 192, "n4", 192));
+            awaitShares(cluster.node(2), Map.of("n1", share, "n2", share, "n3", share, "n4", share));
             Transfers copied = n4.storage()
                     .describe(DescribeRequest.getDefaultInstance())
                     .getLoad()
                     .getTransfers();
-            assertThat(copied.getPartitionsIn()).isEqualTo(192);
+            assertThat(copied.getPartitionsIn()).isEqualTo(share);
             assertThat(copied.getBytesIn()).isGreaterThan(LOADED / 2L * VALUE_BYTES);
             Calls.command(n2, "cluster", "set", "n4", "--capacity", "3");
-            awaitShares(cluster.node(2), Map.of("n1", 171, "n2", 171, "n3", 170, "n4", PARTITIONS));
+            awaitShares(cluster.node(2), Map.of("n1", rest + 1, "n2", rest + 1, "n3", rest, "n4", all));
 
             RunningNode n1 = cluster.node(1);
             assertThat(n1.cluster()
                             .leaveForGood(LeaveForGoodRequest.getDefaultInstance())
                             .getPartitions())
-                    .isBetween(170, 171);
-            awaitShares(cluster.node(2), Map.of("n2", PARTITIONS, "n3", PARTITIONS, "n4", PARTITIONS));
+                    .isBetween(rest, rest + 1);
+            awaitShares(cluster.node(2), Map.of("n2", all, "n3", all, "n4", all));
             assertThat(n1.awaitEnd()).as("exit code of n1").isZero();
 
             enough.set(true);
@@ -254,13 +257,14 @@ final class ElasticClusterTest {
             untilAnswered(random, node -> node.replication().put(put));
             acknowledged.put(key, "round " + round);
             puts.incrementAndGet();
+            Until.pause(Duration.ofMillis(Program.SOAK ? 0 : 30));
         }
         return acknowledged;
     }
 
     /** Repeats a call through any node while it fails in a way that allows this. */
     private <T> T untilAnswered(Random random, Function<RunningNode, T> call) {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long end = System.nanoTime() + Calls.PATIENCE.toNanos();
         while (true) {
             try {
                 List<RunningNode> nodes = List.copyOf(endpoints);

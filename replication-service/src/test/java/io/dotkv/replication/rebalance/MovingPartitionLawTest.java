@@ -3,8 +3,8 @@ package io.dotkv.replication.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.layout.NumberedLayout;
-import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.layout.Placement.Phase;
+import io.dotkv.cluster.layout.Placement;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
@@ -12,6 +12,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.PartitionClock;
@@ -79,15 +80,10 @@ class MovingPartitionLawTest {
     @ParameterizedTest
     @EnumSource
     void eachRuleIsNeeded(Rule broken) {
-        int seed = 1;
-        while (holdsWithout(broken, seed)) {
-            seed++;
-            assertThat(seed).as("seeds in which nothing was lost").isLessThan(30_000);
-        }
-        System.out.println(broken + ": needed at seed " + seed);
+        PlantedSeeds.of(MovingPartitionLawTest.class).assertFound(broken.name(), 30_000, seed -> !holdsWithout(broken, seed));
     }
 
-    private static boolean holdsWithout(Rule broken, int seed) {
+    private static boolean holdsWithout(Rule broken, long seed) {
         try {
             run(new SeededRandom(seed), broken);
             return true;

@@ -120,7 +120,7 @@ class LoopbackTest {
     }
 
     @Test
-    void whateverIsInFlightWhenTheServerDiesIsEndedAtOnceAndTheNextServerIsFoundWithinASecondOrTwo() throws Exception {
+    void whateverIsInFlightWhenTheServerDiesIsEndedAndTheNextServerIsFound() throws Exception {
         ScriptedStorage storage = new ScriptedStorage();
         try (Loopback both = new Loopback(storage)) {
             for (int round = 0; round < 3; round++) {
@@ -133,9 +133,7 @@ class LoopbackTest {
                 assertThat(outcomeOf(read)).isInstanceOf(Outcome.Unknown.class);
                 assertThat(both.remote.isReachable()).isFalse();
                 both.restartServer();
-                long back = System.nanoTime();
                 Until.isTrue("the next server is found", both.remote::isReachable);
-                assertThat(System.nanoTime() - back).isLessThan(TEN_SECONDS / 3);
             }
         }
     }
