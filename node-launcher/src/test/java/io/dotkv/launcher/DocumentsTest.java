@@ -40,13 +40,20 @@ class DocumentsTest {
             "TimeGoesOn");
 
     private static List<Path> files(Predicate<Path> which) {
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            return all.filter(Files::isRegularFile)
-                    .filter(path -> !ROOT.relativize(path).toString().contains("target/"))
-                    .filter(path -> !ROOT.relativize(path).toString().startsWith("."))
-                    .filter(which)
-                    .sorted()
-                    .toList();
+        return sources(ROOT).filter(which).sorted().toList();
+    }
+
+    /** It does not enter the folders of the build, whose files come and go while tests run. */
+    private static Stream<Path> sources(Path path) {
+        if (!Files.isDirectory(path)) {
+            return Stream.of(path);
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries
+                    .filter(entry -> !entry.getFileName().toString().matches("\\..*|target|node_modules"))
+                    .toList()
+                    .stream()
+                    .flatMap(DocumentsTest::sources);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.simulation.Run;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -37,8 +38,7 @@ class PlantedWorkloadFaultsTest {
     private static final String FEEDS = "FeedsDeliverEverything";
     private static final String EXPIRY = "ValuesExpireOnTime";
 
-    /** @param from the search begins at the seed that found it last, which keeps it short */
-    record Planted(String fault, int from, String check, Supplier<FaultHooks> hooks) {
+    record Planted(String fault, String check, Supplier<FaultHooks> hooks) {
         @Override
         public String toString() {
             return fault;
@@ -49,7 +49,6 @@ class PlantedWorkloadFaultsTest {
         return Stream.of(
                 new Planted(
                         "accepts ignore promises",
-                        18,
                         STRICT,
                         () -> instead(
                                 PaxosCall.Accept.class,
@@ -58,7 +57,6 @@ class PlantedWorkloadFaultsTest {
                                                 outcome.map(reply -> new PaxosReply.Accepted(call.ballot()))))),
                 new Planted(
                         "accepts store nothing",
-                        1,
                         STRICT,
                         () -> instead(
                                 PaxosCall.Accept.class,
@@ -66,7 +64,6 @@ class PlantedWorkloadFaultsTest {
                                         call, call.ballot(), new PaxosCall.Accept(Row.EMPTY, step.deletedVersion()))))),
                 new Planted(
                         "accepts are not waited for",
-                        4,
                         STRICT,
                         () -> instead(PaxosCall.Accept.class, (real, call, step) -> {
                             var _ = real.paxos(call);
@@ -74,7 +71,6 @@ class PlantedWorkloadFaultsTest {
                         })),
                 new Planted(
                         "prepares promise nothing",
-                        62,
                         STRICT,
                         () -> instead(
                                 PaxosCall.Prepare.class,
@@ -92,25 +88,22 @@ class PlantedWorkloadFaultsTest {
                                                         p.deletedVersion()))))),
                 new Planted(
                         "promises have no rows",
-                        18,
                         STRICT,
                         () -> promises((call, p) -> call.ballot().equals(PartitionBallot.NONE)
                                 ? p
                                 : new PaxosReply.Promised(p.ballot(), Row.EMPTY, p.clock(), p.deletedVersion()))),
                 new Planted(
                         "promises have no clocks",
-                        411,
                         STRICT,
                         () -> promises((call, p) ->
                                 new PaxosReply.Promised(p.ballot(), p.row(), DotSet.EMPTY, p.deletedVersion()))),
-                new Planted("one replica is read", 1, STRICT, WorkloadFaults::oneReplicaIsRead));
+                new Planted("one replica is read", STRICT, WorkloadFaults::oneReplicaIsRead));
     }
 
     static Stream<Planted> ofProposers() {
         return Stream.of(
                 new Planted(
                         "one promise is enough",
-                        11,
                         STRICT,
                         () -> proposals(
                                 identity(),
@@ -118,7 +111,6 @@ class PlantedWorkloadFaultsTest {
                                 all -> all.stream().limit(1).toList())),
                 new Planted(
                         "receipts are not kept",
-                        2,
                         STRICT,
                         () -> proposals(
                                 identity(),
@@ -126,12 +118,10 @@ class PlantedWorkloadFaultsTest {
                                 identity())),
                 new Planted(
                         "conditions are ignored",
-                        1,
                         STRICT,
                         () -> proposals(all -> new Transaction(List.of(), all.changes()), identity(), identity())),
                 new Planted(
                         "half of a batch is applied",
-                        1,
                         STRICT,
                         () -> proposals(
                                 all -> new Transaction(
@@ -145,7 +135,6 @@ class PlantedWorkloadFaultsTest {
         return Stream.of(
                 new Planted(
                         "deletes are not delivered",
-                        2,
                         FEEDS,
                         () -> pages(page -> new FeedPage(
                                 page.partition(),
@@ -157,12 +146,10 @@ class PlantedWorkloadFaultsTest {
                                 page.position()))),
                 new Planted(
                         "a resync is not said",
-                        132,
                         FEEDS,
                         () -> pages(page -> new FeedPage(page.partition(), false, page.changes(), page.position()))),
                 new Planted(
                         "events are skipped",
-                        3,
                         FEEDS,
                         () -> pages(page -> new FeedPage(
                                 page.partition(),
@@ -173,7 +160,6 @@ class PlantedWorkloadFaultsTest {
                                 page.position()))),
                 new Planted(
                         "events are reordered",
-                        1,
                         FEEDS,
                         () -> pages(page -> new FeedPage(
                                 page.partition(),
@@ -182,17 +168,16 @@ class PlantedWorkloadFaultsTest {
                                 page.position()))),
                 new Planted(
                         "a resync has no cause",
-                        1,
                         FEEDS,
                         () -> pages(page -> new FeedPage(
                                 page.partition(),
                                 page.isResync() || page.changes().stream().anyMatch(each -> each.wallMillis() != 0),
                                 page.changes(),
                                 page.position()))),
-                new Planted("events behind a gap are not waited for", 1, FEEDS, WorkloadFaults::gapsAreNotWaitedFor),
-                new Planted("causal order is ignored", 1, FEEDS, WorkloadFaults::causalOrderIsIgnored),
-                new Planted("values expire late", 1, EXPIRY, () -> WorkloadFaults.expiryIsShifted(5_000)),
-                new Planted("values expire early", 1, EXPIRY, () -> WorkloadFaults.expiryIsShifted(-5_000)));
+                new Planted("events behind a gap are not waited for", FEEDS, WorkloadFaults::gapsAreNotWaitedFor),
+                new Planted("causal order is ignored", FEEDS, WorkloadFaults::causalOrderIsIgnored),
+                new Planted("values expire late", EXPIRY, () -> WorkloadFaults.expiryIsShifted(5_000)),
+                new Planted("values expire early", EXPIRY, () -> WorkloadFaults.expiryIsShifted(-5_000)));
     }
 
     @ParameterizedTest
@@ -201,11 +186,7 @@ class PlantedWorkloadFaultsTest {
         RunOptions options = RunOptions.defaults()
                 .withNodes(3)
                 .with(planted.check.equals(STRICT) ? RunOptions.Workload.STRICT : RunOptions.Workload.FEEDS);
-        OptionalInt found = IntStream.range(planted.from, planted.from + SEEDS)
-                .filter(seed -> Run.of(seed, options.withFittings(planted.hooks.get())).violations().stream()
-                        .anyMatch(violation -> violation.invariant().equals(planted.check)))
-                .findFirst();
-        System.out.println("Planted: " + planted + "; found by " + planted.check + " at seed " + found.orElse(0));
-        assertThat(found).isPresent();
+        PlantedSeeds.of(PlantedWorkloadFaultsTest.class).assertFound(planted.fault, SEEDS, seed -> Run.of(seed, options.withFittings(planted.hooks.get())).violations().stream()
+                .anyMatch(violation -> violation.invariant().equals(planted.check)));
     }
 }
