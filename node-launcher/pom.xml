@@ -9,11 +9,6 @@
   <artifactId>node-launcher</artifactId>
   <description>The dotkv program: server, CLI, wiring</description>
 
-  <properties>
-    <!-- Its tests end before optimized code would pay off. -->
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.dotkv</groupId>

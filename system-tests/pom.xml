@@ -12,7 +12,6 @@
   <properties>
     <!-- These tests wait about as much as they work. -->
     <forkCount>3</forkCount>
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
   </properties>
 
   <dependencies>

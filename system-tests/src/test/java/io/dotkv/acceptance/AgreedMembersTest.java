@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real processes that join, restart without one of three, are removed, and leave. */
 @Tag("acceptance")
+@Tag("soak")
 final class AgreedMembersTest {
     @Test
     void nodesJoinAndGoForGoodAndTwoOfThreeAreEnoughToStart() {

@@ -40,6 +40,7 @@ class CrowdedNodeTest {
     }
 
     @Test
+    @Tag("soak")
     void idleConnectionsTakeNeitherTheFilesOfANodeNorThePlacesOfItsPeersAndClients() throws IOException {
         try (RunningCluster cluster = new RunningCluster(3, node -> node.startWithFiles(FILES))) {
             RunningNode crowded = cluster.node(1);

@@ -146,6 +146,7 @@ final class DemoTest {
     }
 
     @Test
+    @Tag("soak")
     void aClusterIsComparedWithTheFloor() throws Exception {
         assertThat(run("bench --floor --workload mix50 --key-count 100 --warmup 0 --operations 500 --in-flight 16"
                         + " --output json --endpoint " + RunningCluster.shared().endpoints()))

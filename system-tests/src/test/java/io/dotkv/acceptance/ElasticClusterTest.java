@@ -42,6 +42,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A node joins a cluster under load and takes its share of the data, and then one of the first nodes leaves. */
 @Tag("acceptance")
+@Tag("soak")
 final class ElasticClusterTest {
     private static final int CLIENTS = 4;
     private static final int KEYS_OF_CLIENT = 50;

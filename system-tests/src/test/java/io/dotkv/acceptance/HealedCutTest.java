@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a cut of the network refuses while it lasts, and that the first request after it has healed is served. */
 @Tag("acceptance")
+@Tag("soak")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere loopback has one address")
 final class HealedCutTest {
     private static final Duration LONGEST = Calls.PATIENCE;

@@ -28,7 +28,8 @@ final class MakefileTest {
     @Test
     void aJdkIsFoundInJavaHomeInHomebrewAndOnThePathInThisOrder(@TempDir Path root) throws IOException {
         // The usual places are below the folder of the test, where this machine has no JDK.
-        String script = Files.readString(Path.of("../.mvn/find-jdk")).replaceAll("([ {,])/(usr|opt|home)\\b", "$1" + root + "/$2");
+        String script = Files.readString(Path.of("../.mvn/find-jdk"))
+                .replaceAll("([ {,])/(usr|opt|home)\\b", "$1" + root + "/$2");
         Path finder = Files.writeString(root.resolve("find-jdk"), script.replace("{,\"${HOME:-}\"}", "\"$HOME\""));
         Path old = jdk(root.resolve("old"), 21);
         Path onPath = jdk(root.resolve("elsewhere"), 25);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of three changes from plaintext to TLS and users, and then replaces its certificates, all under load. */
 @Tag("acceptance")
+@Tag("soak")
 final class SecuredClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

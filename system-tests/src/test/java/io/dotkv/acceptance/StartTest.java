@@ -41,6 +41,7 @@ final class StartTest {
     }
 
     @Test
+    @Tag("soak")
     void threeNodesInMemoryThatAreStartedAgainAtOnceAreEmptyAndWork() {
         try (RunningCluster cluster = new RunningCluster("--engine", "memory")) {
             put(cluster.node(1), "apples");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real word list goes through a cluster of which one node is killed on the way, and comes out line for line. */
 @Tag("acceptance")
+@Tag("soak")
 final class WordListTest {
     private static final Path WORDS = Path.of("/usr/share/dict/american-english");
 

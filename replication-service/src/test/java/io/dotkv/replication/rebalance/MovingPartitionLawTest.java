@@ -3,8 +3,8 @@ package io.dotkv.replication.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cluster.layout.NumberedLayout;
-import io.dotkv.cluster.layout.Placement.Phase;
 import io.dotkv.cluster.layout.Placement;
+import io.dotkv.cluster.layout.Placement.Phase;
 import io.dotkv.cluster.register.state.LayoutChange;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
@@ -80,7 +80,8 @@ class MovingPartitionLawTest {
     @ParameterizedTest
     @EnumSource
     void eachRuleIsNeeded(Rule broken) {
-        PlantedSeeds.of(MovingPartitionLawTest.class).assertFound(broken.name(), 30_000, seed -> !holdsWithout(broken, seed));
+        PlantedSeeds.of(MovingPartitionLawTest.class)
+                .assertFound(broken.name(), 30_000, seed -> !holdsWithout(broken, seed));
     }
 
     private static boolean holdsWithout(Rule broken, long seed) {

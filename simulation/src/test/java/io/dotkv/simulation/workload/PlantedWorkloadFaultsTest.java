@@ -7,7 +7,6 @@ import static io.dotkv.simulation.workload.WorkloadFaults.proposals;
 import static io.dotkv.simulation.workload.WorkloadFaults.reply;
 import static io.dotkv.simulation.workload.WorkloadFaults.with;
 import static java.util.function.UnaryOperator.identity;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Row;
@@ -22,9 +21,7 @@ import io.dotkv.storage.strict.PaxosReply;
 import io.dotkv.storage.strict.Transaction;
 import io.dotkv.storage.strict.TransactionId;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,7 +183,11 @@ class PlantedWorkloadFaultsTest {
         RunOptions options = RunOptions.defaults()
                 .withNodes(3)
                 .with(planted.check.equals(STRICT) ? RunOptions.Workload.STRICT : RunOptions.Workload.FEEDS);
-        PlantedSeeds.of(PlantedWorkloadFaultsTest.class).assertFound(planted.fault, SEEDS, seed -> Run.of(seed, options.withFittings(planted.hooks.get())).violations().stream()
-                .anyMatch(violation -> violation.invariant().equals(planted.check)));
+        PlantedSeeds.of(PlantedWorkloadFaultsTest.class)
+                .assertFound(
+                        planted.fault,
+                        SEEDS,
+                        seed -> Run.of(seed, options.withFittings(planted.hooks.get())).violations().stream()
+                                .anyMatch(violation -> violation.invariant().equals(planted.check)));
     }
 }
