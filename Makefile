@@ -62,7 +62,7 @@ check: jdk ## compile, and run the unit and law tests of the modules that change
 	done; \
 	[ -n "$$changed" ] || { echo "no module changed since its last check"; rm -f .test-started; exit; }; \
 	echo "checking$$changed"; \
-	$(MVN) $(QUIET) test -pl "$$(echo $$changed | tr ' ' ,)" -am -Dcheck '-DexcludedGroups=$(SLOW)' || exit; \
+	$(MVN) $(QUIET) -Pshort test -pl "$$(echo $$changed | tr ' ' ,)" -am -Dcheck '-DexcludedGroups=$(SLOW)' || exit; \
 	for module in $$changed; do mkdir -p $$module/target; touch -r .test-started $$module/target/checked; done
 	@[ ! -e .test-started ] || $(MAKE) -s times
 
@@ -75,21 +75,27 @@ times:
 	  | awk '{ sum += $$1 } NR <= 10 { printf "%8.1f %s\n", $$1, $$2 } END { printf "%8.1f all %d classes\n", sum, NR }'; \
 	echo "total time: $$(( $$(date +%s) - $$(stat -c %Y .test-started 2>/dev/null || stat -f %m .test-started) )) s"; rm -f .test-started
 
+SELECTION := $(if $(TAG),'-Dgroups=$(TAG)') $(if $(TESTS),'-Dtest=$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) \
+  $(if $(TESTS)$(findstring soak,$(TAG)),,-DexcludedGroups=soak)
+
 .PHONY: test
-test: jdk $(DISTRIBUTION) ## run all tests, those of a TAG (integration, simulation, acceptance), or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
+test: jdk $(DISTRIBUTION) ## run the tests: all but the tag soak, one TAG, or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
 	@touch .test-started
-	$(MVN) $(PARALLEL) --fail-at-end test $(if $(TAG),'-Dgroups=$(TAG)') \
-	  $(if $(TESTS),'-Dtest=$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) $(ARGS)
+	$(MVN) $(PARALLEL) --fail-at-end -Pshort test $(SELECTION) $(ARGS)
 	@$(MAKE) -s times
 
 .PHONY: soak
 soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
 	@touch .test-started
-	$(MVN) test -DforkCount=1 -Dtest.compiler= -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 \
+	$(MVN) test -DforkCount=1 -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 \
 	  -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
 	$(MAKE) model RUNS=20000
 	.ci/reproducible-check
+
+.PHONY: seeds
+seeds: jdk ## record new seeds for the planted faults that their recorded seeds no longer show
+	$(MVN) $(QUIET) $(PARALLEL) test -pl simulation -am -Dgroups=planted -Ddotkv.seeds.record=true
 
 .PHONY: lint
 lint: jdk proto-lint ## check the format, the width of prose and the protos, and compile with Error Prone and NullAway

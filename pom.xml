@@ -37,7 +37,8 @@
     <checksums.action>verify</checksums.action>
     <test.heap>1g</test.heap>
     <!-- The inlining of the start script. -->
-    <test.compiler>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</test.compiler>
+    <optimizing.compiler>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</optimizing.compiler>
+    <test.compiler>${optimizing.compiler}</test.compiler>
     <!-- Most tests use one thread. -->
     <forkCount>2</forkCount>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
@@ -418,6 +419,14 @@
       </activation>
       <properties>
         <skipTests>true</skipTests>
+      </properties>
+    </profile>
+
+    <!-- make test and make check: the tests of a module end before optimized code would pay off. -->
+    <profile>
+      <id>short</id>
+      <properties>
+        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
       </properties>
     </profile>
 

@@ -9,6 +9,12 @@
   <artifactId>simulation</artifactId>
   <description>Whole clusters in one thread on virtual time, with faults</description>
 
+  <properties>
+    <!-- Simulations need optimized code. One Java compiles it once, on the other core. -->
+    <test.compiler>${optimizing.compiler}</test.compiler>
+    <forkCount>1</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.dotkv</groupId>

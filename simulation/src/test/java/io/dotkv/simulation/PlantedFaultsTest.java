@@ -181,6 +181,7 @@ class PlantedFaultsTest {
 
     @ParameterizedTest
     @MethodSource("faults")
+    @Tag("planted")
     void everyPlantedFaultIsFoundByItsInvariant(Planted planted) {
         PlantedSeeds.of(PlantedFaultsTest.class).assertFound(planted.fault, planted.seeds, planted::showsAt);
     }

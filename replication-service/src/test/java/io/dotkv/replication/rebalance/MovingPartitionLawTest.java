@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -79,6 +80,7 @@ class MovingPartitionLawTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("planted")
     void eachRuleIsNeeded(Rule broken) {
         PlantedSeeds.of(MovingPartitionLawTest.class)
                 .assertFound(broken.name(), 30_000, seed -> !holdsWithout(broken, seed));

@@ -54,6 +54,7 @@ class RegisterSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("planted")
     void aPlantedFaultIsFound(PlantedFault fault) {
         PlantedSeeds.of(RegisterSimulationTest.class).assertFound(fault.name(), fault.seeds(), seed -> {
             try {

@@ -179,6 +179,7 @@ class PlantedWorkloadFaultsTest {
 
     @ParameterizedTest
     @MethodSource({"ofAcceptors", "ofProposers", "ofFeedsAndExpiry"})
+    @Tag("planted")
     void everyPlantedFaultIsFound(Planted planted) {
         RunOptions options = RunOptions.defaults()
                 .withNodes(3)

@@ -9,6 +9,7 @@ import io.dotkv.storage.replica.pull.CatchUpTest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ class ReplicaModelTest {
                 "DISCARDED_EFFECTS_STAY",
                 "OUTDATED_DISKS_ARE_USED"
             })
+    @Tag("planted")
     void theModelNoticesEveryBrokenRule(Fault fault) {
         PlantedSeeds.of(ReplicaModelTest.class).assertFound(fault.name(), SEEDS_PER_FAULT, seed -> {
             try {
