@@ -114,13 +114,13 @@ class ArchitectureTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"cli", "client", "bench", "demo", "transfer"})
-    void theCommandLineTakesFromTheLayersOnlyTwoLimitsAndTheCodecOfRows(String part) throws IOException {
+    void theCommandLineTakesFromTheLayersOnlyLimitsAndTheFormatsOfKeysAndRows(String part) throws IOException {
         Pattern ofLayer = Pattern.compile("io\\.dotkv\\.(?:storage|gossip|cluster|replication)\\.[a-z.]*([A-Z]\\w*)");
         try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/dotkv/launcher", part))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 assertThat(ofLayer.matcher(Files.readString(file)).results().map(type -> type.group(1)))
                         .as("types of layers in %s", file)
-                        .isSubsetOf("Formation", "MoveSettings", "ContentCodec");
+                        .isSubsetOf("Formation", "MoveSettings", "ContentCodec", "KeySpace");
             }
         }
     }

@@ -22,7 +22,7 @@ final class MakefileTest {
 
         assertThat(output(Map.of(), "make", "-s", "-C", "..", "help").lines())
                 .hasSize((int) described)
-                .anyMatch(line -> line.matches("test +run all tests.*"));
+                .anyMatch(line -> line.matches("test +run the tests.*"));
     }
 
     @Test
