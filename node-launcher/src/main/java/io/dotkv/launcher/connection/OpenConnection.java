@@ -38,6 +38,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     private final long openedNanos;
     private volatile long lastReadNanos;
     private volatile boolean peer;
+    private volatile boolean reflected;
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean trusted;
     private volatile boolean encrypted;
@@ -131,6 +132,15 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     /** Notes that another node calls through it: it is never closed for being idle. */
     void isOfPeer() {
         peer = true;
+    }
+
+    /** Notes that its client has asked for the node's protos. */
+    void noteReflection() {
+        reflected = true;
+    }
+
+    boolean hasReflected() {
+        return reflected;
     }
 
     /**

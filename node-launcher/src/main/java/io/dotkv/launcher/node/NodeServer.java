@@ -7,6 +7,7 @@ import io.dotkv.launcher.connection.Connections;
 import io.dotkv.launcher.connection.FileLimits;
 import io.dotkv.launcher.connection.PeerCalls;
 import io.dotkv.launcher.connection.PlainHttp;
+import io.dotkv.launcher.connection.ReflectingClients;
 import io.dotkv.launcher.connection.TurnedAway;
 import io.dotkv.launcher.node.limits.IncomingRequests;
 import io.dotkv.launcher.pause.Heartbeat;
@@ -118,19 +119,21 @@ final class NodeServer {
         tracers.forEach(builder::addStreamTracerFactory);
         compression.ofAnswers().forEach(builder::intercept);
         ParsedRequests parsed = new ParsedRequests(networkBytes / 4, security);
+        ReflectingClients reflecting = new ReflectingClients();
         Stream.of(
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance(),
                         reflectionForOlderTools(),
                         security.service())
-                .forEach(service -> builder.addService(parsed.of(security.guard(service.bindService()))));
+                .forEach(service -> builder.addService(
+                        parsed.of(security.guard(ServerInterceptors.intercept(service, reflecting)))));
         HeldCalls held = new HeldCalls(watched);
         for (BindableService service : services) {
             ServerServiceDefinition definition = service.bindService();
             boolean isForClients =
                     FOR_CLIENTS.contains(definition.getServiceDescriptor().getName());
-            builder.addService(parsed.of(
-                    security.guard(ServerInterceptors.intercept(definition, isForClients ? held : new PeerCalls()))));
+            builder.addService(parsed.of(security.guard(ServerInterceptors.intercept(
+                    definition, isForClients ? List.of(reflecting, held) : List.of(new PeerCalls())))));
         }
         this.server = builder.build();
         names.forEach(name -> health.setStatus(name, ServingStatus.SERVING));
