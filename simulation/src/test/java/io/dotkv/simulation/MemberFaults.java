@@ -70,6 +70,16 @@ final class MemberFaults {
         };
     }
 
+    /** No call names the node that it is meant for. */
+    static FaultHooks addressesAreTakenForNodes() {
+        return new FaultHooks() {
+            @Override
+            public NodeIdentity meant(NodeIdentity meant) {
+                return NodeIdentity.UNKNOWN;
+            }
+        };
+    }
+
     /** One node hears the answers of no probe. */
     static FaultHooks probesAreNotHeard() {
         return ofTransport(named("n1"), (address, real) -> new TamperedPeer(real) {

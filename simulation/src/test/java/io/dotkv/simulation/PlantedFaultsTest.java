@@ -130,6 +130,11 @@ class PlantedFaultsTest {
                 new Planted("reads are forgotten", RequestsEnd.class, 10, CoordinationFaults::coordinatorForgetsReads),
                 new Planted("the former is two-faced", OneCluster.class, 3, MemberFaults::formerIsTwoFaced),
                 new Planted("probes are not heard", NoLiveNodeIsDead.class, 3, MemberFaults::probesAreNotHeard),
+                new Planted(
+                        "whoever answers at an address is taken for the member",
+                        DotsAreIssuedOnce.class,
+                        100,
+                        MemberFaults::addressesAreTakenForNodes),
                 new Planted("views are lost", MembersAgree.class, 20, MemberFaults::viewsAreLost),
                 new Planted(
                         "removals are not proposed", DeparturesStay.class, 40, AgreementFaults::removalsAreNotProposed),
