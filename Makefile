@@ -29,7 +29,8 @@ BUF := npx --yes @bufbuild/buf@1.75.0
 HOME_OF_PROGRAM := node-launcher/target/dotkv
 DISTRIBUTION := $(HOME_OF_PROGRAM)/lib/dotkv.jar
 SBOM := $(HOME_OF_PROGRAM)/sbom.cdx.json
-SOURCES := $(shell find */src/main -type f) $(wildcard pom.xml */pom.xml)
+# With the folders, whose time changes when a file is deleted.
+SOURCES := $(shell find */src/main) $(wildcard pom.xml */pom.xml)
 
 .PHONY: build
 build: jdk ## build the distribution into node-launcher/target/dotkv, and nothing else
@@ -75,19 +76,21 @@ times:
 	  | awk '{ sum += $$1 } NR <= 10 { printf "%8.1f %s\n", $$1, $$2 } END { printf "%8.1f all %d classes\n", sum, NR }'; \
 	echo "total time: $$(( $$(date +%s) - $$(stat -c %Y .test-started 2>/dev/null || stat -f %m .test-started) )) s"; rm -f .test-started
 
+# The main code was compiled for the distribution, against jars. Maven would compile it again, against folders.
+BUILT := -Dmaven.main.skip
 SELECTION := $(if $(TAG),'-Dgroups=$(TAG)') $(if $(TESTS),'-Dtest=$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) \
   $(if $(TESTS)$(findstring soak,$(TAG)),,-DexcludedGroups=soak)
 
 .PHONY: test
 test: jdk $(DISTRIBUTION) ## run the tests: all but the tag soak, one TAG, or TESTS=RowTest (ARGS=-Ddotkv.seed=17)
 	@touch .test-started
-	$(MVN) $(PARALLEL) --fail-at-end -Pshort test $(SELECTION) $(ARGS)
+	$(MVN) $(PARALLEL) --fail-at-end -Pshort test $(BUILT) $(SELECTION) $(ARGS)
 	@$(MAKE) -s times
 
 .PHONY: soak
 soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
 	@touch .test-started
-	$(MVN) test -DforkCount=1 -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 \
+	$(MVN) test $(BUILT) -DforkCount=1 -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 \
 	  -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
 	$(MAKE) model RUNS=20000
