@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.replication.v1.Consistency;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,31 @@ final class TakenAddressTest {
             storage.start();
             assertThat(Calls.values(Calls.answered("a get", () -> Calls.get(member, "key", Consistency.ONE))))
                     .containsExactly("mine");
+        }
+    }
+
+    @Test
+    void aNodeThatStartsBeforeItKnowsItsClusterDoesNotUseAStrangersStorageEither() throws IOException {
+        Path elsewhere = Files.createDirectory(folder.resolve("stranger"));
+        try (RunningNode stranger = new RunningNode("n1", RunningNode.freePort(), elsewhere);
+                RunningNode member = new RunningNode(
+                        "n1",
+                        RunningNode.freePort(),
+                        folder,
+                        "--services",
+                        "gossip,cluster,replication",
+                        "--storage",
+                        stranger.endpoint())) {
+            stranger.start().awaitServing();
+            Calls.put(stranger, "key", "theirs");
+            member.start();
+            Calls.await(
+                    "the member has met the stranger", () -> Calls.answered("its view", () -> hasMet(member, "n1")));
+
+            assertThatThrownBy(() -> Calls.get(member, "key", Consistency.ONE)).hasMessageStartingWith("UNAVAILABLE");
+            assertThatThrownBy(() -> Calls.put(member, "key", "lost")).hasMessageStartingWith("UNAVAILABLE");
+            assertThat(Calls.values(Calls.get(stranger, "key", Consistency.ONE)))
+                    .containsExactly("theirs");
         }
     }
 

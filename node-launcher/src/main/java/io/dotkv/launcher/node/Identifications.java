@@ -25,12 +25,12 @@ final class Identifications {
             GossipServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance(), _ -> NodeIdentity.UNKNOWN);
 
     /** A storage without an assignment gets no call of a peer: it may become the storage of any node. */
-    static final Identification STORAGE = new Identification(List.of(DESCRIBE), false);
+    static final Identification STORAGE = new Identification(List.of(DESCRIBE), false, true);
 
-    static final Identification CLUSTER = new Identification(List.of(GET_CLUSTER), false);
+    static final Identification CLUSTER = new Identification(List.of(GET_CLUSTER), false, false);
 
     /** No response of the gossip layer names its node. The cluster layer does, if it runs in the same process. */
-    static final Identification GOSSIP = new Identification(List.of(LIST_PEERS, GET_CLUSTER), true);
+    static final Identification GOSSIP = new Identification(List.of(LIST_PEERS, GET_CLUSTER), true, false);
 
     private Identifications() {}
 }

@@ -146,6 +146,16 @@ class PeerIdentityTest {
         assertThat(storage.calls).hasValue(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "n1"})
+    void aNodeThatDoesNotKnowItsClusterCallsNoStorage(String name) throws Exception {
+        Listening stranger = new Listening(STRANGER, true, 0);
+        Channel own = channel(new NodeIdentity("", name), stranger.port, Identifications.STORAGE.takingUnknown());
+
+        assertThatThrownBy(() -> apply(own)).hasMessage("UNAVAILABLE: this node does not know its cluster yet");
+        assertThat(stranger.calls).hasValue(0);
+    }
+
     @Test
     void aStreamEndsWhenItsStorageTurnsOutToBeThatOfAnotherNode() throws Exception {
         Listening storage = new Listening(NodeIdentity.UNKNOWN, true, 0);

@@ -44,6 +44,9 @@ public final class StorageBootstrap {
     private static final long FIRST_RETRY_NANOS = 100_000_000;
     private static final long LAST_RETRY_NANOS = 5_000_000_000L;
 
+    /** The stream to a storage in another process opens only when the cluster is known, and takes a moment. */
+    private static final long LAST_SILENT_RETRY_NANOS = 800_000_000;
+
     private final long meetGraceNanos;
     private @Nullable ClusterView view;
     private long graceEndsNanos;
@@ -131,6 +134,10 @@ public final class StorageBootstrap {
             case Outcome.Refused<AssignmentAck>(Refusal refusal)
             when boot == null && refusal.reason() == Refusal.Reason.WRONG_IDENTITY ->
                 List.of(new Effect.Stop("The storage belongs to another node: " + refusal.detail() + "."));
+            case Outcome.Refused<AssignmentAck>(Refusal refusal)
+            when !isAssigned()
+                    && refusal.reason() == Refusal.Reason.UNREACHABLE
+                    && retryNanos <= LAST_SILENT_RETRY_NANOS -> List.of(pause());
             case Outcome.Refused<AssignmentAck>(Refusal refusal) ->
                 retry("The storage rejected its assignment (" + refusal.reason() + ", " + refusal.detail()
                         + "). Other nodes coordinate writes meanwhile");
@@ -196,9 +203,14 @@ public final class StorageBootstrap {
             effects.add(new Effect.Log(message + "; retrying.", true));
             problem = message;
         }
-        effects.add(new Effect.WakeIn(retryNanos));
-        retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
+        effects.add(pause());
         return effects;
+    }
+
+    private Effect pause() {
+        Effect wake = new Effect.WakeIn(retryNanos);
+        retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
+        return wake;
     }
 
     private List<Effect> proceed(long nowNanos) {

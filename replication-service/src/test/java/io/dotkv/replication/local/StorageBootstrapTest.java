@@ -183,6 +183,14 @@ class StorageBootstrapTest {
     }
 
     @Test
+    void aStreamThatIsStillOpeningIsNoReasonForAWarning() {
+        bootstrap.viewed(view(1, 4, Health.ALIVE, A, B, C), 0);
+
+        assertThat(bootstrap.assigned(Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, "no stream")), 0))
+                .containsExactly(new Effect.WakeIn(100_000_000));
+    }
+
+    @Test
     void aStorageThatRefusesIsAskedAgainEverLessOftenAndComplainedAboutOnce() {
         bootstrap.viewed(view(1, 4, Health.ALIVE, A, B, C), 0);
         List<Long> delays = new ArrayList<>();

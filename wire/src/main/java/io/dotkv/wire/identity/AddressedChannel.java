@@ -62,7 +62,8 @@ public final class AddressedChannel extends ManagedChannel {
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         NodeIdentity target = meant.get();
-        boolean asks = !identification.questions().isEmpty() && !target.equals(NodeIdentity.UNKNOWN);
+        boolean asks = identification.needsCluster()
+                || (!identification.questions().isEmpty() && !target.equals(NodeIdentity.UNKNOWN));
         return new Addressed<>(
                 channel.newCall(method, asks ? options.withCallCredentials(new Verified(target)) : options), target);
     }
@@ -124,6 +125,10 @@ public final class AddressedChannel extends ManagedChannel {
 
         @Override
         public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
+            if (identification.needsCluster() && target.clusterId().isEmpty()) {
+                call.fail(Status.UNAVAILABLE.withDescription("this node does not know its cluster yet"));
+                return;
+            }
             var _ = identify(request.getTransportAttrs(), target).whenComplete((found, failure) -> {
                 if (failure != null) {
                     Status status = Status.fromThrowable(failure);

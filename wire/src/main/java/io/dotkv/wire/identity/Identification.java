@@ -23,10 +23,12 @@ import java.util.function.Function;
  *
  * @param questions asked in order until one tells; none, if the messages of the calls name cluster and node themselves
  * @param takesUnknown whether calls go to a layer that does not know its node yet
+ * @param needsCluster whether calls are refused while the caller does not know its own cluster. Whoever answers would
+ *     pass then, and a stream is checked only at its start
  */
-public record Identification(List<Question<?, ?>> questions, boolean takesUnknown) {
+public record Identification(List<Question<?, ?>> questions, boolean takesUnknown, boolean needsCluster) {
     /** No questions: only the headers of the calls themselves are checked. */
-    public static final Identification BY_HEADERS = new Identification(List.of(), true);
+    public static final Identification BY_HEADERS = new Identification(List.of(), true, false);
 
     private static final long TIMEOUT_SECONDS = 10;
 
@@ -39,7 +41,7 @@ public record Identification(List<Question<?, ?>> questions, boolean takesUnknow
 
     /** The same questions, for a layer that is to be told who it is. */
     public Identification takingUnknown() {
-        return new Identification(questions, true);
+        return new Identification(questions, true, needsCluster);
     }
 
     /** Who is at the other end; fails when that connection is not the one that the channel uses any more. */
