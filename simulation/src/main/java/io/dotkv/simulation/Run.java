@@ -5,6 +5,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.workload.BurstClients;
 import io.dotkv.simulation.workload.CheckedClients;
 import io.dotkv.simulation.workload.ClientPorts;
 import io.dotkv.simulation.workload.ExpiryClient;
@@ -45,7 +46,7 @@ public final class Run {
         }
         this.others = switch (options.workload()) {
             case BASIC -> List.of();
-            case STRICT -> List.of(new StrictClients(clientPorts()));
+            case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
             case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),

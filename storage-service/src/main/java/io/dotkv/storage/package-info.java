@@ -41,7 +41,8 @@
  *   {@link io.dotkv.storage.strict.BallotPromise}. The values are {@link io.dotkv.storage.strict.KeySpace},
  *   {@link io.dotkv.storage.strict.Group}, {@link io.dotkv.storage.strict.Proposal},
  *   {@link io.dotkv.storage.strict.Transaction}, {@link io.dotkv.storage.strict.TransactionId},
- *   {@link io.dotkv.storage.strict.Receipt}.
+ *   {@link io.dotkv.storage.strict.Receipt}, {@link io.dotkv.storage.strict.ReceiptPages},
+ *   {@link io.dotkv.storage.strict.ProposalAges}.
  * <li><b>Feeds.</b> {@link io.dotkv.storage.feed.FeedFilter}, {@link io.dotkv.storage.feed.FeedPosition},
  *   {@link io.dotkv.storage.feed.FeedPage}, {@link io.dotkv.storage.feed.KeyChange},
  *   {@link io.dotkv.storage.feed.Retention}.

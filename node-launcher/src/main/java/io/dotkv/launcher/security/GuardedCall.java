@@ -15,6 +15,7 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.replication.grpc.PipelineCheck;
+import io.dotkv.replication.grpc.strict.StrictGrpcService;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -95,7 +96,14 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             return new Listener<>() {};
         }
         waitForClient(getMethodDescriptor().getType().clientSendsOneMessage());
-        Context context = Context.current().withValues(Caller.KEY, caller, PipelineCheck.KEY, this::refusalOf);
+        Context context = Context.current()
+                .withValues(
+                        Caller.KEY,
+                        caller,
+                        PipelineCheck.KEY,
+                        this::refusalOf,
+                        StrictGrpcService.USER,
+                        caller.user().getName());
         return new RequestListener(Contexts.interceptCall(context, this, headers, next));
     }
 

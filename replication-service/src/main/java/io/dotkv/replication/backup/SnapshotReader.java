@@ -145,9 +145,12 @@ public final class SnapshotReader {
                 .toList());
     }
 
-    /** All but the history and the progress of restores. */
+    /** All but the history, the progress of restores and the pages of receipts. */
     private static boolean isBackedUp(Key key) {
-        return !key.isReserved() || (KeySpace.isGroup(key) && !key.bytes().startsWith(KeySpace.RESTORES.prefix()));
+        return !key.isReserved()
+                || (KeySpace.isGroup(key)
+                        && !key.bytes().startsWith(KeySpace.RESTORES.prefix())
+                        && !key.bytes().startsWith(KeySpace.RECEIPTS.prefix()));
     }
 
     private CompletionStage<Result<End>> unavailable(String why) {

@@ -95,8 +95,11 @@ public final class PaxosAttempt {
         return ask(nearest, new PaxosCall.Prepare());
     }
 
-    /** Answers take long: a read asks the other replicas too. */
+    /** Answers take long: a read asks the other replicas too, and a prepare goes on with its majority. */
     public List<Effect> slow() {
+        if (phase == Phase.PREPARE && candidates.reads().isReachedBy(agreed)) {
+            return propose(ballot, List.copyOf(promises));
+        }
         return phase == Phase.READ ? ask(candidates.readers(), new PaxosCall.Prepare()) : List.of();
     }
 
@@ -129,6 +132,12 @@ public final class PaxosAttempt {
                 yield ask(candidates.readers(), new PaxosCall.Prepare());
             }
             case Outcome.Done<PaxosReply> _ -> retry(trouble(start.proposer, outcome), false);
+            case Outcome.Refused<PaxosReply>(Refusal refusal)
+            when refusal.detail().contains(Group.TOO_MANY_IDS) ->
+                end(new Refuse(new Failure(
+                        Failure.Reason.OVERLOADED,
+                        call.subject() + " was not done: " + Group.TOO_MANY_IDS + ". Retry later. If this lasts, use "
+                                + "ids of the form NAME#NUMBER with few names.")));
             case Outcome.Refused<PaxosReply>(Refusal refusal)
             when refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE ->
                 end(new Refuse(FailureMessages.refused(
@@ -172,7 +181,20 @@ public final class PaxosAttempt {
         } else if (phase == Phase.ACCEPT) {
             return end(new Succeed(Objects.requireNonNull(proposed)));
         }
-        return phase == Phase.READ ? read() : propose(ballot, List.copyOf(promises));
+        if (phase == Phase.READ) {
+            return read();
+        }
+        return (asked & ~agreed & ~failed) != 0 && lacksAge() ? List.of() : propose(ballot, List.copyOf(promises));
+    }
+
+    /** Whether a key expires, and none that have promised knows for how long it has lived. Another replica may. */
+    private boolean lacksAge() throws MalformedException {
+        return Proposal.newest(promises.stream().map(PaxosReply.Promised::row).toList())
+                .filter(newest -> newest.group().expires())
+                .filter(newest -> promises.stream()
+                        .flatMap(promise -> promise.ages().stream())
+                        .noneMatch(age -> age.covers(newest)))
+                .isPresent();
     }
 
     /**

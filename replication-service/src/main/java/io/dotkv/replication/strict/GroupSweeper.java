@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
  * <p>One round at a time; answers come on any thread.
  */
 public final class GroupSweeper {
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Storage own;

@@ -6,8 +6,12 @@ import io.dotkv.kernel.Key;
 import io.dotkv.replication.Failure;
 import io.dotkv.replication.paxos.Chosen;
 import io.dotkv.replication.paxos.Result;
+import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Transaction;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -48,11 +52,34 @@ public final class Leases {
         return keys.write(row(id), Transaction.of(new Transaction.Delete(Bytes.EMPTY)), deadlineNanos);
     }
 
-    CompletionStage<Result<Optional<Lease>>> find(String id, long deadlineNanos) {
+    /** The group of a lease. */
+    CompletionStage<Result<Group>> read(String id, long deadlineNanos) {
+        return Result.then(keys.read(row(id), deadlineNanos), chosen -> Result.done(chosen.group()));
+    }
+
+    /** The groups of some leases, by id. */
+    CompletionStage<Result<Map<String, Group>>> read(List<String> ids, long deadlineNanos) {
+        Map<String, Group> groups = new LinkedHashMap<>();
+        CompletionStage<Result<Map<String, Group>>> all = Result.done(groups);
+        for (String id : ids) {
+            all = Result.then(
+                    all,
+                    before -> Result.then(read(id, deadlineNanos), group -> {
+                        groups.put(id, group);
+                        return Result.done(groups);
+                    }));
+        }
+        return all;
+    }
+
+    static boolean isAlive(Group lease) {
+        return lease.entry(Bytes.EMPTY).isPresent();
+    }
+
+    private CompletionStage<Result<Optional<Lease>>> find(String id, long deadlineNanos) {
         return Result.then(
-                keys.read(row(id), deadlineNanos),
-                chosen -> Result.done(chosen.group()
-                        .entry(Bytes.EMPTY)
+                read(id, deadlineNanos),
+                group -> Result.done(group.entry(Bytes.EMPTY)
                         .map(entry ->
                                 new Lease(id, Longs.fromByteArray(entry.value().array())))));
     }
@@ -64,7 +91,7 @@ public final class Leases {
                         + " has expired, was revoked, or was never granted. It holds no lock. Grant a new lease."));
     }
 
-    private static Key row(String id) {
+    static Key row(String id) {
         return KeySpace.LEASES.row(Bytes.utf8(id));
     }
 }

@@ -29,10 +29,14 @@ public final class StrictKeys {
     private final RequestPorts port;
     private final RandomSource random;
     private final Map<PartitionId, ProposerRoute> routes = new ConcurrentHashMap<>();
+    private final ReceiptArchiver archiver = new ReceiptArchiver(this);
+    private final UpgradeCheck upgrades;
 
     public StrictKeys(RequestPorts port, RandomSource random) {
         this.port = port;
         this.random = random;
+        this.upgrades = new UpgradeCheck(port);
+        upgrades.start();
     }
 
     /** The present state of the group in a row. */
@@ -57,7 +61,23 @@ public final class StrictKeys {
         long nowNanos = port.clock().monotonicNanos();
         long leftNanos =
                 Math.min(deadlineNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(TransactionId.KEEP_MILLIS) / 3);
-        return call(new StrictCall(row, transaction, id, false, nowNanos + leftNanos));
+        TransactionId storable = id.user() == 0 || areAllUpgraded() ? id : id.ofUser("");
+        CompletionStage<Result<Chosen>> result =
+                call(new StrictCall(row, transaction, storable, false, nowNanos + leftNanos));
+        if (!transaction.isRead()) {
+            var _ = result.thenAccept(ended -> archiver.written(row, ended));
+        }
+        return result;
+    }
+
+    /** Moves receipts, perhaps more than once. */
+    CompletionStage<Result<Chosen>> repeat(Key row, Transaction.ReceiptMove move, long deadlineNanos) {
+        return call(new StrictCall(row, Transaction.of(move), TransactionId.NONE, false, deadlineNanos));
+    }
+
+    /** Whether all members are known to read groups with pages and users. */
+    boolean areAllUpgraded() {
+        return upgrades.areAllUpgraded();
     }
 
     private CompletionStage<Result<Chosen>> call(StrictCall call) {
@@ -73,7 +93,9 @@ public final class StrictKeys {
         }
         PartitionId partition = topology.partitionOf(call.row());
         ProposerRoute route = route(partition);
-        if (call.transaction().isRead() || !call.id().equals(TransactionId.NONE)) {
+        if (call.transaction().isRead()
+                || call.transaction().move().isPresent()
+                || !call.id().equals(TransactionId.NONE)) {
             return new PendingTransaction(call, partition, route, port).start();
         }
         StrictCall named = new StrictCall(call.row(), call.transaction(), route.open(), false, call.deadlineNanos());
@@ -100,7 +122,11 @@ public final class StrictKeys {
 
     /** A name that nobody else has: 16 hexadecimal digits. */
     public String newName() {
-        return HexFormat.of().toHexDigits(fork().nextLong());
+        return HexFormat.of().toHexDigits(newNumber());
+    }
+
+    long newNumber() {
+        return fork().nextLong();
     }
 
     RequestPorts port() {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PlantedWorkloadFaultsTest {
     private static final int SEEDS = 2_000;
     private static final String STRICT = "StrictKeysAreLinearizable";
+    private static final String RETRIES = "RetriesCountOnce";
     private static final String FEEDS = "FeedsDeliverEverything";
     private static final String EXPIRY = "ValuesExpireOnTime";
 
@@ -114,6 +115,16 @@ class PlantedWorkloadFaultsTest {
                                 id -> new TransactionId(id.client(), id.sequence(), id.firstOpen(), 1),
                                 identity())),
                 new Planted(
+                        "a page lacks its receipts",
+                        RETRIES,
+                        () -> proposals(
+                                all -> all.move().orElse(null) instanceof Transaction.Archive page
+                                        ? Transaction.of(new Transaction.Archive(
+                                                page.receipts().subList(0, 1)))
+                                        : all,
+                                identity(),
+                                identity())),
+                new Planted(
                         "conditions are ignored",
                         STRICT,
                         () -> proposals(all -> new Transaction(List.of(), all.changes()), identity(), identity())),
@@ -183,7 +194,10 @@ class PlantedWorkloadFaultsTest {
     void everyPlantedFaultIsFound(Planted planted) {
         RunOptions options = RunOptions.defaults()
                 .withNodes(3)
-                .with(planted.check.equals(STRICT) ? RunOptions.Workload.STRICT : RunOptions.Workload.FEEDS);
+                .with(
+                        List.of(STRICT, RETRIES).contains(planted.check)
+                                ? RunOptions.Workload.STRICT
+                                : RunOptions.Workload.FEEDS);
         PlantedSeeds.of(PlantedWorkloadFaultsTest.class)
                 .assertFound(
                         planted.fault,

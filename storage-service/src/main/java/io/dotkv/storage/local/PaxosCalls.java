@@ -20,19 +20,27 @@ import io.dotkv.storage.strict.BallotPromise;
 import io.dotkv.storage.strict.PartitionBallot;
 import io.dotkv.storage.strict.PaxosCall;
 import io.dotkv.storage.strict.PaxosReply;
+import io.dotkv.storage.strict.Proposal;
+import io.dotkv.storage.strict.ProposalAges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** Handles the calls of the protocol for strict keys. Any thread; never blocks. */
 final class PaxosCalls {
     private static final int DUE_AT_ONCE = 64;
 
+    /** Further calls are answered without a wait. */
+    private static final int MOST_WAITING = 16_384;
+
     private final Function<Requests.Read, CompletionStage<Outcome<Row>>> reads;
     private final Quarantine quarantine;
     private final ReleasedReplicas released;
+    private final Semaphore waiting = new Semaphore(MOST_WAITING);
+    private volatile boolean isOwnLayerUpgraded;
 
     PaxosCalls(
             Function<Requests.Read, CompletionStage<Outcome<Row>>> reads,
@@ -45,11 +53,19 @@ final class PaxosCalls {
 
     static List<Key> dueGroups(StorageState state) {
         List<Key> due = new ArrayList<>();
+        for (Replica replica : state.held()) {
+            long wallMillis = state.found(replica).shard().clock().wallMillis();
+            replica.dueGroups().take(wallMillis, due, DUE_AT_ONCE - due.size());
+        }
+        // Those that are overdue come last.
         state.held().forEach(replica -> replica.expiry().takeDueGroups(due, DUE_AT_ONCE - due.size()));
         return due;
     }
 
     CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
+        if (call.step() instanceof PaxosCall.Probe probe) {
+            return probe(probe);
+        }
         Actor own = state.actor();
         // The boot gives the floor for the promises of earlier processes.
         if (own == null) {
@@ -76,9 +92,18 @@ final class PaxosCalls {
         proposer.promise().raise(call.ballot());
         return switch (call.step()) {
             case PaxosCall.Prepare _ -> prepare(found, call);
+            case PaxosCall.Await step -> await(found, call, step);
             case PaxosCall.Accept step -> accept(found, own, call, step);
+            case PaxosCall.Probe step -> probe(step);
             case PaxosCall.Propose step ->
-                submit(found, own, call, () -> Outcome.done(proposer.propose(own, clock, call, step)));
+                submit(found, own, call, () -> {
+                    PaxosReply reply = proposer.propose(own, clock, call, step);
+                    // The coordinator then turns to another replica.
+                    return reply instanceof PaxosReply.Rejected && proposer.isFarBehind(clock)
+                            ? Outcome.refused(
+                                    found.state().notVoting(found.replica().partition()))
+                            : Outcome.done(reply);
+                });
             case PaxosCall.Remove step ->
                 submit(found, own, call, () -> Outcome.done(proposer.remove(own, clock, call, step)));
             case PaxosCall.Drain _ ->
@@ -91,6 +116,16 @@ final class PaxosCalls {
         };
     }
 
+    private CompletionStage<Outcome<PaxosReply>> probe(PaxosCall.Probe step) {
+        if (step.isOfOwnLayer()) {
+            isOwnLayerUpgraded = true;
+        }
+        return CompletableFuture.completedFuture(Outcome.done(
+                isOwnLayerUpgraded
+                        ? new PaxosReply.Accepted(PartitionBallot.NONE)
+                        : new PaxosReply.Rejected(PartitionBallot.NONE)));
+    }
+
     private CompletionStage<Outcome<PaxosReply>> prepare(StorageState.Found found, PaxosCall call) {
         BallotPromise promise = found.replica().proposer().promise();
         return reads.apply(new Requests.Read(call.placement(), call.key(), call.deadlineNanos()))
@@ -99,10 +134,42 @@ final class PaxosCalls {
                     if (!now.voting() || call.placement() < now.placement()) {
                         return Outcome.refused(found.state().stale(call.placement(), now.placement()));
                     }
-                    DotSet clock = call.ballot().equals(PartitionBallot.NONE) ? DotSet.EMPTY : now.clock();
-                    return read.map(
-                            row -> new PaxosReply.Promised(promise.ballot(), row, clock, promise.deletedVersion()));
+                    boolean isRead = call.ballot().equals(PartitionBallot.NONE);
+                    DotSet clock = isRead ? DotSet.EMPTY : now.clock();
+                    List<ProposalAges.Age> ages = isRead
+                            ? List.of()
+                            : found.replica().proposer().ages(found.shard().clock());
+                    return read.map(row ->
+                            new PaxosReply.Promised(promise.ballot(), row, clock, promise.deletedVersion(), ages));
                 });
+    }
+
+    /** It registers before it reads, so it misses no change. */
+    private CompletionStage<Outcome<PaxosReply>> await(StorageState.Found found, PaxosCall call, PaxosCall.Await step) {
+        if (!waiting.tryAcquire()) {
+            return prepare(found, call);
+        }
+        long nowNanos = found.shard().clock().monotonicNanos();
+        CompletableFuture<Boolean> change =
+                found.replica().proposer().waits().next(call.key(), nowNanos + (call.deadlineNanos() - nowNanos) / 2);
+        return prepare(found, call)
+                .thenCompose(first -> isUpTo(first, step.version())
+                        ? change.thenCompose(isChanged -> prepare(found, call))
+                        : CompletableFuture.completedFuture(first))
+                .whenComplete((answer, failure) -> {
+                    change.complete(false);
+                    waiting.release();
+                });
+    }
+
+    private static boolean isUpTo(Outcome<PaxosReply> read, long version) {
+        try {
+            return read instanceof Outcome.Done<PaxosReply>(PaxosReply reply)
+                    && Proposal.newest(List.of(reply.row())).stream()
+                            .allMatch(newest -> newest.group().version() <= version);
+        } catch (MalformedException e) {
+            return false;
+        }
     }
 
     private CompletionStage<Outcome<PaxosReply>> accept(
@@ -113,7 +180,10 @@ final class PaxosCalls {
 
         Delta delta = new Delta(call.key(), row.leaves(), row.context(), List.of());
         Requests.Apply apply = new Requests.Apply(call.placement(), delta, "", call.deadlineNanos());
-        return submit(found, own, call, () -> row.isEmpty() ? Outcome.done(0L) : ReplicaWrites.apply(found, apply))
+        return submit(found, own, call, () -> {
+                    found.replica().proposer().received(row, found.shard().clock());
+                    return row.isEmpty() ? Outcome.done(0L) : ReplicaWrites.apply(found, apply);
+                })
                 .thenApply(durable -> durable.map(done -> {
                     PartitionBallot promised = promise.ballot();
                     return promised.equals(call.ballot())

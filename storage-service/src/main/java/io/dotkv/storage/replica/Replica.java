@@ -12,6 +12,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
@@ -27,14 +28,18 @@ import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.DueGroups;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RenewingPeers;
 import io.dotkv.storage.replica.store.RetiredActors;
+import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.PartitionBallot;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,6 +213,20 @@ public final class Replica {
     /** Its part in the protocol for strict keys. */
     public GroupProposer proposer() {
         return proposer;
+    }
+
+    /** Its groups of strict keys that are due soon. */
+    public DueGroups dueGroups() {
+        return expiry.index().groups();
+    }
+
+    /** Does the periodic work for strict keys. Called about once a second. */
+    public void maintainGroups(Clock clock) {
+        proposer.forgetOldReceipts(clock);
+        proposer.waits().endDue(clock.monotonicNanos());
+        if (!abandoned) {
+            expiry.index().lookAhead(clock.wallMillis());
+        }
     }
 
     /** What removes expired values. */
@@ -425,9 +444,12 @@ public final class Replica {
 
     /** The last flush is durable: readers may see it. */
     public void written() {
+        Set<Key> groups =
+                rows.staging().keys().stream().filter(KeySpace::isGroup).collect(Collectors.toSet());
         rows.staging().clear();
         rows.writes().written();
         catchUp.written();
         readers.show(present());
+        proposer.waits().changed(groups);
     }
 }

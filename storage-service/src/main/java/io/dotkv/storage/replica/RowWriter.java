@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -10,6 +11,7 @@ import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.WriteId;
+import io.dotkv.storage.engine.Cursor;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.replica.history.HistorySweep;
 import io.dotkv.storage.replica.pull.FullAnswers;
@@ -17,6 +19,7 @@ import io.dotkv.storage.replica.pull.PullTaker;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.retry.WriteIds;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.ResidualSweep;
@@ -107,6 +110,18 @@ final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     Row row(Key key) throws DamagedRowException {
         Row staged = staging.row(key);
         return staged != null ? staged : store.row(engine, key);
+    }
+
+    /** The keys with a prefix that have a stored or a staged row. */
+    Set<Key> keys(Bytes prefix) {
+        Set<Key> keys = new LinkedHashSet<>();
+        try (Cursor stored = store.rows(engine, Bytes.EMPTY, prefix)) {
+            while (stored.next()) {
+                keys.add(EngineKeys.keyOf(stored.key()));
+            }
+        }
+        staging.keys().stream().filter(key -> key.bytes().startsWith(prefix)).forEach(keys::add);
+        return keys;
     }
 
     /** This process has issued events up to this one before. */

@@ -36,7 +36,11 @@ final class ShardMaintenance {
     }
 
     void own(Collection<Replica> owned) {
+        List<Replica> before = replicas;
         replicas = List.copyOf(owned);
+        before.stream()
+                .filter(replica -> !owned.contains(replica))
+                .forEach(replica -> replica.proposer().waits().endAll());
     }
 
     /** In how many nanoseconds the next portion is due; 0 or less when it is. */
@@ -73,6 +77,7 @@ final class ShardMaintenance {
             replica.maintenance().holdLog(clock.monotonicNanos());
             replica.maintenance().prune();
             replica.maintenance().forgetOldWrites(clock.monotonicNanos());
+            replica.maintainGroups(clock);
         }
         int unexpired = EXPIRY_ROWS;
         for (int turn = 0; turn < owned.size() && unexpired > 0; turn++) {

@@ -21,8 +21,9 @@ import java.util.TreeMap;
  * @param version grows with every transaction and every expiry
  * @param entries the keys that have a value; never changed
  * @param receipts of recent transactions, oldest first
+ * @param pagesMillis for how long {@linkplain ReceiptPages pages} hold further receipts; 0 if none do
  */
-public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt> receipts) {
+public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt> receipts, long pagesMillis) {
     /** Each write stores and sends the whole group, so groups are small. */
     public static final int MAX_KEYS = 1024;
 
@@ -34,6 +35,9 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
 
     static final int MAX_RECEIPTS = 4096;
 
+    /** The refusal of a full group. Coordinators recognise it by these words, which proposers of all releases use. */
+    public static final String TOO_MANY_IDS = "the key has had " + MAX_RECEIPTS + " request ids within 90 s";
+
     /**
      * The value of a key.
      *
@@ -44,7 +48,7 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
 
     /** A group without keys, whose next version is above this one. */
     public static Group empty(long version) {
-        return new Group(version, Collections.emptySortedMap(), List.of());
+        return new Group(version, Collections.emptySortedMap(), List.of(), 0);
     }
 
     public Optional<Entry> entry(Bytes key) {
@@ -53,7 +57,7 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
 
     public Optional<Receipt> receipt(TransactionId id) {
         for (Receipt receipt : receipts.reversed()) {
-            if (receipt.id().client() == id.client() && receipt.id().sequence() == id.sequence()) {
+            if (receipt.id().hasClientOf(id) && receipt.id().sequence() == id.sequence()) {
                 return Optional.of(receipt);
             }
         }
@@ -62,7 +66,25 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
 
     /** Whether there is nothing to remember but the version. */
     public boolean isEmpty() {
-        return entries.isEmpty() && receipts.isEmpty();
+        return entries.isEmpty() && receipts.isEmpty() && !hasPages();
+    }
+
+    /** Whether some of its receipts are in pages. */
+    public boolean hasPages() {
+        return pagesMillis > 0;
+    }
+
+    /** Whether the pages have to be searched before a transaction with this id is applied. */
+    public boolean mayHaveForgotten(TransactionId id) {
+        return hasPages() && id.isSingle() && receipt(id).isEmpty();
+    }
+
+    /** The group with a receipt from one of its pages, so that {@link #apply} recognises the retry. */
+    public Group recall(Receipt receipt) throws ImpossibleChangeException {
+        List<Receipt> more = new ArrayList<>(receipts);
+        requireRoom(more);
+        more.add(receipt);
+        return new Group(version + 1, entries, more, pagesMillis);
     }
 
     /** Whether a key has a time to live. */
@@ -73,14 +95,18 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
     /** When the first key expires. Without keys, when the last receipt goes. */
     OptionalLong dueInMillis() {
         return entries.isEmpty()
-                ? OptionalLong.of(receipts.stream()
-                        .mapToLong(receipt -> receipt.id().keepMillis())
-                        .max()
-                        .orElse(0))
+                ? OptionalLong.of(Math.max(pagesMillis, keepMillis(receipts)))
                 : entries.values().stream()
                         .mapToLong(Entry::ttlMillis)
                         .filter(ttl -> ttl > 0)
                         .min();
+    }
+
+    private static long keepMillis(List<Receipt> receipts) {
+        return receipts.stream()
+                .mapToLong(receipt -> receipt.id().keepMillis())
+                .max()
+                .orElse(0);
     }
 
     /** The group when its keys and its receipts are older by so much. */
@@ -97,7 +123,11 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
                 kept.add(receipt.after(receiptMillis));
             }
         }
-        return new Group(left.size() < entries.size() ? version + 1 : version, left, kept);
+        return new Group(
+                left.size() < entries.size() ? version + 1 : version,
+                left,
+                kept,
+                Math.max(0, pagesMillis - receiptMillis));
     }
 
     /**
@@ -107,6 +137,10 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
      * @throws ImpossibleChangeException when the id cannot be used
      */
     public Group apply(Transaction transaction, TransactionId id) throws ImpossibleChangeException {
+        Optional<Transaction.ReceiptMove> move = transaction.move();
+        if (move.isPresent()) {
+            return moved(move.get());
+        }
         Optional<Receipt> known = receipt(id);
         if (known.isPresent() && known.get().fingerprint() != transaction.fingerprint()) {
             throw new ImpossibleChangeException("the request id was used for another change; use a new one");
@@ -119,13 +153,28 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
         Receipt.Status status = change(transaction, changed, numbers);
         boolean isApplied = status == Receipt.Status.APPLIED;
         kept.add(new Receipt(id, transaction.fingerprint(), status, version + 1, isApplied ? numbers : List.of()));
-        return new Group(version + 1, isApplied ? changed : entries, kept);
+        return new Group(version + 1, isApplied ? changed : entries, kept, pagesMillis);
+    }
+
+    private Group moved(Transaction.ReceiptMove move) {
+        return switch (move) {
+            case Transaction.Archive archive ->
+                receipts.isEmpty() ? new Group(version + 1, entries, archive.receipts(), pagesMillis) : this;
+            case Transaction.Forget forget -> {
+                List<Receipt> gone = receipts.stream().filter(forget::covers).toList();
+                List<Receipt> kept =
+                        receipts.stream().filter(each -> !forget.covers(each)).toList();
+                yield gone.isEmpty()
+                        ? this
+                        : new Group(version + 1, entries, kept, Math.max(pagesMillis, keepMillis(gone)));
+            }
+        };
     }
 
     private List<Receipt> receiptsBeside(TransactionId id) throws ImpossibleChangeException {
         List<Receipt> kept = new ArrayList<>(receipts.size() + 1);
         for (Receipt receipt : receipts) {
-            boolean isOwn = receipt.id().client() == id.client();
+            boolean isOwn = receipt.id().hasClientOf(id);
             if (isOwn && receipt.id().firstOpen() > id.sequence()) {
                 throw new ImpossibleChangeException("a request id with the same name and a higher number was used "
                         + "since, and the result of this one is not known any more");
@@ -134,11 +183,14 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
                 kept.add(receipt);
             }
         }
-        if (kept.size() >= MAX_RECEIPTS) {
-            throw new ImpossibleChangeException("the key has had " + MAX_RECEIPTS + " request ids within 90 s; "
-                    + "retry later, and use ids of the form NAME#NUMBER, which count once for each name");
-        }
+        requireRoom(kept);
         return kept;
+    }
+
+    private static void requireRoom(List<Receipt> receipts) throws ImpossibleChangeException {
+        if (receipts.size() >= MAX_RECEIPTS) {
+            throw new ImpossibleChangeException(TOO_MANY_IDS);
+        }
     }
 
     private Receipt.Status change(Transaction transaction, SortedMap<Bytes, Entry> changed, List<Long> numbers) {
@@ -153,6 +205,7 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
                 case Transaction.Expire expire ->
                     changed.computeIfPresent(
                             expire.key(), (key, entry) -> new Entry(entry.value, version + 1, expire.ttlMillis()));
+                case Transaction.ReceiptMove _ -> {}
                 case Transaction.Increment increment -> {
                     Receipt.Status status = add(increment, changed, numbers);
                     if (status != Receipt.Status.APPLIED) {

@@ -10,8 +10,10 @@ public enum KeySpace {
     SEQUENCES('n'),
     LEASES('e'),
     LOCKS('l'),
+    WAITERS('w'),
     CONSUMERS('c'),
-    RESTORES('r');
+    RESTORES('r'),
+    RECEIPTS('p');
 
     /** The most bytes of a strict key. */
     public static final int MAX_KEY_BYTES = 4000;

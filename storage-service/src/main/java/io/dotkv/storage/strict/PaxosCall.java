@@ -20,6 +20,12 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     public record Prepare() implements Step {}
 
     /**
+     * A read that first waits for a proposal above a version of the group, for about half of its time. The replica may
+     * also answer at once.
+     */
+    public record Await(long version) implements Step {}
+
+    /**
      * Applies a transaction and proposes the result. It takes a ballot of its own if it has none, unless it knows a
      * ballot of another node that the caller does not know.
      *
@@ -54,6 +60,12 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
      */
     public record Remove(long version, DotSet drained) implements Step {}
 
+    /**
+     * Asks whether the member can read proposals of the second format. It is accepted when the member's own replication
+     * layer has asked too, because that can be another process. The key does not matter.
+     */
+    public record Probe(boolean isOfOwnLayer) implements Step {}
+
     /** About how much memory it holds. */
     public long sizeBytes() {
         return switch (step) {
@@ -63,7 +75,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
                                 .mapToLong(promise -> promise.row().weightBytes())
                                 .sum();
             case Accept accept -> 512 + accept.row.weightBytes();
-            case Prepare _, Drain _, Remove _ -> 512;
+            case Prepare _, Await _, Drain _, Remove _, Probe _ -> 512;
         };
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.storage.strict;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Row;
+import java.util.List;
 
 /** The answer of a replica to a {@link PaxosCall}. */
 public sealed interface PaxosReply {
@@ -18,8 +19,15 @@ public sealed interface PaxosReply {
      *
      * @param clock covers all proposals that the replica has confirmed; empty for a read
      * @param deletedVersion the highest version of a group without keys that it has accepted
+     * @param ages what it knows of the age of proposals; empty for a read
      */
-    record Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion) implements PaxosReply {}
+    record Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion, List<ProposalAges.Age> ages)
+            implements PaxosReply {
+        /** Of a replica that knows no ages. */
+        public Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion) {
+            this(ballot, row, clock, deletedVersion, List.of());
+        }
+    }
 
     /** The proposer needs the promises of a majority for its ballot. */
     record Unprepared(PartitionBallot ballot) implements PaxosReply {}

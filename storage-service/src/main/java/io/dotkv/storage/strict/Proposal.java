@@ -26,15 +26,22 @@ import java.util.TreeMap;
  * receipt   8 bytes client, varints sequence, open, time; 4 bytes fingerprint, byte status, varint age, numbers
  * </pre>
  *
+ * <p>The second format adds a varint user to each receipt, and the time of the pages at the end. It is only used when
+ * one of them is not 0. A node that knows only the first format must refuse such a group, or it would apply retries.
+ *
  * @param dot the event that made it. Its counter orders the proposals of a ballot
  * @param wallMillis when it was made
  * @param monotonicMillis the same by the monotonic clock of the dot's actor
  */
 public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long monotonicMillis, Group group) {
-    private static final int FORMAT = 1;
+    private static final int FIRST_FORMAT = 1;
+    private static final int SECOND_FORMAT = 2;
 
     /** No key expires early when its proposer changes, as long as wall clocks differ by less. */
     private static final long SKEW_MILLIS = 60_000;
+
+    /** Two clocks of one machine tell the same time, if neither was set or has begun again. */
+    private static final long AGREEMENT_MILLIS = 100;
 
     /** The newest proposal in the rows that replicas have exported, unless one of them has removed the group. */
     public static Optional<Proposal> newest(List<Row> rows) throws MalformedException {
@@ -57,18 +64,43 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
         return ballot.equals(other.ballot) ? dot.counter() > other.dot.counter() : ballot.isAbove(other.ballot);
     }
 
-    /** The group as it is now for this actor. Only time that has certainly passed counts. */
-    public Group groupAt(Actor own, long nowWallMillis, long nowMonotonicMillis) {
-        return dot.actor().equals(own)
-                ? group.after(nowMonotonicMillis - monotonicMillis, nowMonotonicMillis - monotonicMillis)
-                : group.after(Math.max(0, nowWallMillis - wallMillis - SKEW_MILLIS), 0);
+    /**
+     * The group as it is now for this actor. Only time that has certainly passed counts: that of the proposer's own
+     * monotonic clock, that which replicas have measured, and the wall time beyond the skew. A monotonic clock runs on
+     * while a process restarts, but not while its machine does. The wall clock tells which of them has happened.
+     */
+    public Group groupAt(Actor own, long nowWallMillis, long nowMonotonicMillis, ProposalAges ages) {
+        long byMonotonic = nowMonotonicMillis - monotonicMillis;
+        if (dot.actor().equals(own)) {
+            return group.after(byMonotonic, byMonotonic);
+        }
+        long byWall = nowWallMillis - wallMillis;
+        boolean isSameClock = dot.actor().node() == own.node() && Math.abs(byWall - byMonotonic) <= AGREEMENT_MILLIS;
+        long byClocks = isSameClock ? Math.min(byWall, byMonotonic) : byWall - SKEW_MILLIS;
+        return group.after(Math.max(byClocks, ages.of(this, nowMonotonicMillis)), 0);
+    }
+
+    /** The time of an encoded proposal by its proposer's clock, with the age 0. Empty for an unknown format. */
+    public static Optional<ProposalAges.Age> timeOf(Bytes payload) {
+        try {
+            ByteReader in = new ByteReader(payload.array());
+            readFormat(in);
+            in.readVarint();
+            readBallot(in);
+            Actor actor = Encoding.readDot(in).actor();
+            in.readVarint();
+            return Optional.of(new ProposalAges.Age(actor, in.readVarint(), 0));
+        } catch (MalformedException e) {
+            return Optional.empty();
+        }
     }
 
     /** The wall time at which a key of an encoded proposal expires, or its row can go; 0 for never. */
     public static long dueMillis(Bytes payload) {
         try {
             ByteReader reader = new ByteReader(payload.array());
-            return reader.readByte() == FORMAT ? reader.readVarint() : 0;
+            readFormat(reader);
+            return reader.readVarint();
         } catch (MalformedException e) {
             return 0;
         }
@@ -79,7 +111,9 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
                 + (int) Group.sizeBytes(group.entries())
                 + 32 * (group.entries().size() + group.receipts().size()));
         OptionalLong due = group.dueInMillis();
-        out.writeByte(FORMAT);
+        boolean isSecond = group.hasPages()
+                || group.receipts().stream().anyMatch(receipt -> receipt.id().user() != 0);
+        out.writeByte(isSecond ? SECOND_FORMAT : FIRST_FORMAT);
         write(out, due.isPresent() ? wallMillis + due.getAsLong() : 0);
         write(out, ballot.epoch(), ballot.round(), ballot.node(), ballot.placement());
         Encoding.writeDot(out, dot);
@@ -89,20 +123,37 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
             out.writeBytes(entry.value());
             write(out, group.version() - entry.version(), entry.ttlMillis());
         });
-        write(out, group.receipts().size());
-        for (Receipt receipt : group.receipts()) {
+        writeReceipts(out, group.receipts(), group.version(), isSecond);
+        if (isSecond) {
+            write(out, group.pagesMillis());
+        }
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    /** Receipts by themselves, as they travel to a page. */
+    public static Bytes encode(List<Receipt> receipts) {
+        ByteWriter out = new ByteWriter(8 + 40 * receipts.size());
+        writeReceipts(out, receipts, 0, true);
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    private static void writeReceipts(ByteWriter out, List<Receipt> receipts, long version, boolean hasUsers) {
+        write(out, receipts.size());
+        for (Receipt receipt : receipts) {
             out.writeLong(receipt.id().client());
             write(
                     out,
                     receipt.id().sequence(),
                     receipt.id().firstOpen(),
                     receipt.id().keepMillis());
+            if (hasUsers) {
+                write(out, receipt.id().user());
+            }
             out.writeInt(receipt.fingerprint());
             out.writeByte(receipt.status().code);
-            write(out, group.version() - receipt.version(), receipt.numbers().size());
+            write(out, version - receipt.version(), receipt.numbers().size());
             receipt.numbers().forEach(out::writeVarint);
         }
-        return Bytes.wrap(out.toByteArray());
     }
 
     private static void write(ByteWriter out, long... numbers) {
@@ -113,30 +164,58 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
 
     public static Proposal decode(Bytes payload) throws MalformedException {
         ByteReader in = new ByteReader(payload.array());
-        if (in.readByte() != FORMAT) {
-            throw new MalformedException("a group of strict keys has an unknown format");
-        }
+        boolean isSecond = readFormat(in) == SECOND_FORMAT;
         in.readVarint();
-        PartitionBallot ballot =
-                new PartitionBallot(in.readVarint(), in.readVarint(), in.readSize(Integer.MAX_VALUE), in.readVarint());
-        Proposal proposal = new Proposal(ballot, Encoding.readDot(in), in.readVarint(), in.readVarint(), readGroup(in));
+        PartitionBallot ballot = readBallot(in);
+        Proposal proposal =
+                new Proposal(ballot, Encoding.readDot(in), in.readVarint(), in.readVarint(), readGroup(in, isSecond));
         in.expectEnd();
         return proposal;
     }
 
-    private static Group readGroup(ByteReader in) throws MalformedException {
+    /** The reverse of {@link #encode(List)}. */
+    public static List<Receipt> decodeReceipts(Bytes bytes) throws MalformedException {
+        ByteReader in = new ByteReader(bytes.array());
+        List<Receipt> receipts = readReceipts(in, 0, true);
+        in.expectEnd();
+        return receipts;
+    }
+
+    private static int readFormat(ByteReader in) throws MalformedException {
+        int format = in.readByte();
+        if (format != FIRST_FORMAT && format != SECOND_FORMAT) {
+            throw new MalformedException("a group of strict keys has an unknown format");
+        }
+        return format;
+    }
+
+    private static PartitionBallot readBallot(ByteReader in) throws MalformedException {
+        return new PartitionBallot(in.readVarint(), in.readVarint(), in.readSize(Integer.MAX_VALUE), in.readVarint());
+    }
+
+    private static Group readGroup(ByteReader in, boolean isSecond) throws MalformedException {
         long version = in.readVarint();
         SortedMap<Bytes, Group.Entry> entries = new TreeMap<>();
         for (int left = in.readSize(Group.MAX_KEYS); left > 0; left--) {
             entries.put(in.readBytes(), new Group.Entry(in.readBytes(), version - in.readVarint(), in.readVarint()));
         }
+        List<Receipt> receipts = readReceipts(in, version, isSecond);
+        long pagesMillis = isSecond ? in.readVarint() : 0;
+        if (pagesMillis < 0) {
+            throw new MalformedException("the pages of a group of strict keys have a negative time");
+        }
+        return new Group(version, entries, receipts, pagesMillis);
+    }
+
+    private static List<Receipt> readReceipts(ByteReader in, long version, boolean hasUsers) throws MalformedException {
         List<Receipt> receipts = new ArrayList<>();
         for (int left = in.readSize(Group.MAX_RECEIPTS); left > 0; left--) {
-            TransactionId id = new TransactionId(in.readLong(), in.readVarint(), in.readVarint(), in.readVarint());
+            TransactionId id = new TransactionId(
+                    in.readLong(), in.readVarint(), in.readVarint(), in.readVarint(), hasUsers ? in.readVarint() : 0);
             receipts.add(new Receipt(
                     id, in.readInt(), Receipt.Status.of(in.readByte()), version - in.readVarint(), readNumbers(in)));
         }
-        return new Group(version, entries, receipts);
+        return receipts;
     }
 
     private static List<Long> readNumbers(ByteReader in) throws MalformedException {

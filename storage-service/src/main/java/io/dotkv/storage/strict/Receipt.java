@@ -40,7 +40,6 @@ public record Receipt(TransactionId id, int fingerprint, Status status, long ver
     }
 
     Receipt after(long millis) {
-        TransactionId older = new TransactionId(id.client(), id.sequence(), id.firstOpen(), id.keepMillis() - millis);
-        return new Receipt(older, fingerprint, status, version, numbers);
+        return new Receipt(id.after(millis), fingerprint, status, version, numbers);
     }
 }

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Changes of the keys of one group. All are applied, in order, if all conditions hold. Otherwise none is. */
 public record Transaction(List<Condition> conditions, List<Change> changes) {
@@ -54,6 +55,31 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
     /** Sets the time to live of a key that has a value. */
     public record Expire(Bytes key, long ttlMillis) implements Change {}
 
+    /** Moves receipts. It is alone in its transaction, can be repeated, and gets no receipt. */
+    public sealed interface ReceiptMove extends Change {
+        @Override
+        default Bytes key() {
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** Fills a new {@linkplain ReceiptPages page} with chosen receipts. */
+    public record Archive(List<Receipt> receipts) implements ReceiptMove {}
+
+    /** Drops the receipts of single ids between two versions. A page with them must have been chosen. */
+    public record Forget(long afterVersion, long upToVersion) implements ReceiptMove {
+        public boolean covers(Receipt receipt) {
+            return receipt.id().isSingle() && receipt.version() > afterVersion && receipt.version() <= upToVersion;
+        }
+    }
+
+    /** The move that it consists of, if any. */
+    public Optional<ReceiptMove> move() {
+        return changes.size() == 1 && changes.getFirst() instanceof ReceiptMove move
+                ? Optional.of(move)
+                : Optional.empty();
+    }
+
     public boolean isRead() {
         return changes.isEmpty();
     }
@@ -66,6 +92,7 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
         }
         for (Change change : changes) {
             bytes += change.key().length() + (change instanceof Put put ? put.value.length() : 0);
+            bytes += change instanceof Archive archive ? 128L * archive.receipts.size() : 0;
         }
         return bytes;
     }
@@ -87,7 +114,7 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
                         case Put put -> Arrays.hashCode(put.value.array()) + Long.hashCode(put.ttlMillis);
                         case Increment increment ->
                             Objects.hash(increment.amount, increment.min, increment.max, increment.ttlMillis);
-                        case Delete delete -> -1;
+                        case Delete _, ReceiptMove _ -> -1;
                         case Expire expire -> Long.hashCode(expire.ttlMillis);
                     };
         }

@@ -32,11 +32,15 @@ import io.dotkv.storage.strict.Group;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Transaction;
 import io.dotkv.storage.strict.TransactionId;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
 
 /** Offers strict keys and sequences over gRPC. Handlers never block. */
 public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImplBase {
+    /** The name of the user of the current call, which an interceptor sets; empty if it has none. */
+    public static final Context.Key<String> USER = Context.keyWithDefault("dotkv-strict-user", "");
+
     private static final int MAX_NUMBERS = 1_000_000;
     private static final int DEFAULT_GROUPS = 256;
     private static final int MAX_GROUPS = 1_000;
@@ -183,7 +187,7 @@ public final class StrictGrpcService extends StrictServiceGrpc.StrictServiceImpl
                             transaction,
                             requestId.isEmpty() || transaction.isRead()
                                     ? TransactionId.NONE
-                                    : TransactionId.of(requestId),
+                                    : TransactionId.of(requestId).ofUser(USER.get()),
                             deadlineNanos());
                 },
                 chosen -> respond.apply(codec.encode(chosen, requestId)));

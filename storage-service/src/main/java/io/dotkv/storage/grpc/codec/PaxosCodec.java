@@ -1,6 +1,7 @@
 package io.dotkv.storage.grpc.codec;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -8,12 +9,15 @@ import io.dotkv.proto.storage.v1.PaxosBallot;
 import io.dotkv.proto.storage.v1.PaxosPropose;
 import io.dotkv.proto.storage.v1.PaxosRequest;
 import io.dotkv.proto.storage.v1.PaxosResponse;
+import io.dotkv.proto.storage.v1.ProposalAge;
 import io.dotkv.proto.storage.v1.TakeDueGroupsResponse;
 import io.dotkv.proto.storage.v1.TransactionPart;
 import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.PartitionBallot;
 import io.dotkv.storage.strict.PaxosCall;
 import io.dotkv.storage.strict.PaxosReply;
+import io.dotkv.storage.strict.Proposal;
+import io.dotkv.storage.strict.ProposalAges;
 import io.dotkv.storage.strict.Transaction;
 import io.dotkv.storage.strict.TransactionId;
 import java.util.ArrayList;
@@ -31,7 +35,9 @@ public final class PaxosCodec {
                 .setTimeoutMicros(TimeLimits.microsLeft(call.deadlineNanos(), nowNanos));
         switch (call.step()) {
             case PaxosCall.Prepare _ -> message.setPrepare(true);
+            case PaxosCall.Await step -> message.setPrepare(true).setAwaitVersion(step.version());
             case PaxosCall.Drain _ -> message.setDrain(true);
+            case PaxosCall.Probe step -> message.setProbe(step.isOfOwnLayer());
             case PaxosCall.Propose step -> message.setPropose(encode(step));
             case PaxosCall.Accept step ->
                 message.setAccept(AlgebraCodec.encode(step.row())).setDeletedVersion(step.deletedVersion());
@@ -47,8 +53,10 @@ public final class PaxosCodec {
             throw new MalformedException("the key is not that of a group of strict keys");
         }
         PaxosCall.Step step = switch (message.getStepCase()) {
-            case PREPARE -> new PaxosCall.Prepare();
+            case PREPARE ->
+                message.hasAwaitVersion() ? new PaxosCall.Await(message.getAwaitVersion()) : new PaxosCall.Prepare();
             case DRAIN -> new PaxosCall.Drain();
+            case PROBE -> new PaxosCall.Probe(message.getProbe());
             case PROPOSE -> decode(message.getPropose());
             case ACCEPT -> new PaxosCall.Accept(AlgebraCodec.decode(message.getAccept()), message.getDeletedVersion());
             case REMOVE -> new PaxosCall.Remove(message.getDeletedVersion(), AlgebraCodec.decode(message.getRemove()));
@@ -69,7 +77,8 @@ public final class PaxosCodec {
                 .setClient(step.id().client())
                 .setSequence(step.id().sequence())
                 .setFirstOpen(step.id().firstOpen())
-                .setKeepMillis(step.id().keepMillis());
+                .setKeepMillis(step.id().keepMillis())
+                .setUser(step.id().user());
         step.promises().forEach(promise -> message.addPromises(encode(promise)));
         for (Transaction.Condition condition : step.transaction().conditions()) {
             TransactionPart.Builder part = TransactionPart.newBuilder().setKey(AlgebraCodec.encode(condition.key()));
@@ -88,6 +97,10 @@ public final class PaxosCodec {
                             part.setPut(AlgebraCodec.encode(put.value())).setTtlMillis(put.ttlMillis());
                         case Transaction.Delete _ -> part.setDelete(true);
                         case Transaction.Expire expire -> part.setExpire(true).setTtlMillis(expire.ttlMillis());
+                        case Transaction.Archive archive ->
+                            part.setArchive(AlgebraCodec.encode(Proposal.encode(archive.receipts())));
+                        case Transaction.Forget forget ->
+                            part.setForgetUpTo(forget.upToVersion()).setForgetAfter(forget.afterVersion());
                         case Transaction.Increment add ->
                             part.setIncrement(add.amount())
                                     .setMin(add.min())
@@ -115,6 +128,10 @@ public final class PaxosCodec {
                 case INCREMENT ->
                     changes.add(new Transaction.Increment(
                             key, part.getIncrement(), part.getMin(), part.getMax(), ttlMillis));
+                case ARCHIVE ->
+                    changes.add(
+                            new Transaction.Archive(Proposal.decodeReceipts(AlgebraCodec.decode(part.getArchive()))));
+                case FORGET_UP_TO -> changes.add(new Transaction.Forget(part.getForgetAfter(), part.getForgetUpTo()));
                 case KIND_NOT_SET -> throw new MalformedException("a part of a transaction does nothing");
             }
         }
@@ -126,7 +143,8 @@ public final class PaxosCodec {
                 message.getClient(),
                 message.getSequence(),
                 message.getFirstOpen(),
-                AlgebraCodec.millis(message.getKeepMillis()));
+                AlgebraCodec.millis(message.getKeepMillis()),
+                message.getUser());
         return new PaxosCall.Propose(
                 message.getEpoch(),
                 message.getPartitionPlacement(),
@@ -141,7 +159,9 @@ public final class PaxosCodec {
             case PaxosReply.Promised promised ->
                 message.setPromised(AlgebraCodec.encode(promised.row()))
                         .setClock(AlgebraCodec.encode(promised.clock()))
-                        .setDeletedVersion(promised.deletedVersion());
+                        .setDeletedVersion(promised.deletedVersion())
+                        .addAllAges(
+                                promised.ages().stream().map(PaxosCodec::encode).toList());
             case PaxosReply.Proposed proposed ->
                 message.setProposed(AlgebraCodec.encode(proposed.row())).setAgeMillis(proposed.ageMillis());
             case PaxosReply.Drained drained ->
@@ -169,11 +189,31 @@ public final class PaxosCodec {
     }
 
     private static PaxosReply.Promised promised(PaxosResponse message) throws MalformedException {
+        List<ProposalAges.Age> ages = new ArrayList<>();
+        for (ProposalAge age : message.getAgesList()) {
+            if (age.getNode() < 1 || age.getBoot() < 1 || ages.size() == ProposalAges.MOST) {
+                throw new MalformedException("a promise has too many ages, or one without an actor");
+            }
+            ages.add(new ProposalAges.Age(
+                    new Actor(age.getNode(), age.getBoot()),
+                    age.getMonotonicMillis(),
+                    AlgebraCodec.millis(age.getAgeMillis())));
+        }
         return new PaxosReply.Promised(
                 decode(message.getBallot()),
                 AlgebraCodec.decode(message.getPromised()),
                 AlgebraCodec.decode(message.getClock()),
-                message.getDeletedVersion());
+                message.getDeletedVersion(),
+                ages);
+    }
+
+    private static ProposalAge encode(ProposalAges.Age age) {
+        return ProposalAge.newBuilder()
+                .setNode(age.actor().node())
+                .setBoot(age.actor().boot())
+                .setMonotonicMillis(age.monotonicMillis())
+                .setAgeMillis(age.ageMillis())
+                .build();
     }
 
     private static PaxosBallot encode(PartitionBallot ballot) {

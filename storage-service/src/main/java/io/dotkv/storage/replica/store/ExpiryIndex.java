@@ -28,6 +28,7 @@ public final class ExpiryIndex {
 
     private final EngineKeys keys;
     private final View view;
+    private final DueGroups groups;
     private Engine.Batch staged = new Engine.Batch();
 
     /** No mark is before this one. Starting here skips the marks that the engine has not yet compacted away. */
@@ -39,6 +40,7 @@ public final class ExpiryIndex {
     public ExpiryIndex(EngineKeys keys, View view) {
         this.keys = keys;
         this.view = view;
+        this.groups = new DueGroups(keys, view);
         this.first = keys.due(0, Bytes.EMPTY);
     }
 
@@ -55,6 +57,9 @@ public final class ExpiryIndex {
 
     /** Stages that the mark of a row moves; 0 stands for no mark. */
     public void move(Key key, long fromMillis, long toMillis) {
+        if (fromMillis != toMillis) {
+            groups.moved(key, fromMillis, toMillis);
+        }
         if (fromMillis != toMillis && fromMillis != 0) {
             staged.delete(keys.due(fromMillis, key.bytes()));
         }
@@ -62,6 +67,18 @@ public final class ExpiryIndex {
             byte[] mark = keys.due(toMillis, key.bytes());
             staged.put(mark, new byte[0]);
             first = Arrays.compareUnsigned(mark, first) < 0 ? mark : first;
+        }
+    }
+
+    /** The groups of strict keys that are due soon. Any thread. */
+    public DueGroups groups() {
+        return groups;
+    }
+
+    /** Finds the groups that are due soon. Called about once a second. */
+    public void lookAhead(long wallMillis) {
+        if (staged.isEmpty()) {
+            groups.lookAhead(wallMillis, first);
         }
     }
 

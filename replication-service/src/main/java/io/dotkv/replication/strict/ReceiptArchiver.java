@@ -1,0 +1,80 @@
+package io.dotkv.replication.strict;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.paxos.Chosen;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.strict.Receipt;
+import io.dotkv.storage.strict.ReceiptPages;
+import io.dotkv.storage.strict.Transaction;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the rows of busy groups small. It copies chosen receipts to a {@linkplain ReceiptPages page}, and lets the
+ * group forget them when the page is chosen. The coordinator of every 128th version does that for the versions since
+ * the last one, so nodes need not agree on who does. If it fails, the receipts stay where they are.
+ *
+ * <p>Any thread.
+ */
+final class ReceiptArchiver {
+    private static final int PAGE_VERSIONS = 128;
+
+    /** At such a version the page also takes what earlier ones have left. */
+    private static final int CATCH_UP_VERSIONS = 8 * PAGE_VERSIONS;
+
+    /** Fewer receipts are not worth two writes. */
+    private static final int LEAST_RECEIPTS = 32;
+
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final StrictKeys keys;
+    private final Set<Key> full = ConcurrentHashMap.newKeySet();
+
+    ReceiptArchiver(StrictKeys keys) {
+        this.keys = keys;
+    }
+
+    /** A write of a group has ended. */
+    void written(Key row, Result<Chosen> result) {
+        if (result instanceof Result.Done<Chosen>(Chosen chosen)) {
+            long version = chosen.group().version();
+            if (version % PAGE_VERSIONS == 0) {
+                var _ = archive(row, chosen.group(), version % CATCH_UP_VERSIONS == 0 ? 0 : version - PAGE_VERSIONS);
+            }
+        } else if (result instanceof Result.Failed<Chosen> failed
+                && failed.failure().message().contains(Group.TOO_MANY_IDS)
+                && full.add(row)) {
+            // A full group gets no further versions.
+            var _ = Result.then(keys.read(row, deadlineNanos()), read -> archive(row, read.group(), 0))
+                    .whenComplete((done, failure) -> full.remove(row));
+        }
+    }
+
+    /** Moves the receipts behind a version out of a chosen group. Returns whether it has. */
+    private CompletionStage<Result<Boolean>> archive(Key row, Group chosen, long afterVersion) {
+        Transaction.Forget forget = new Transaction.Forget(afterVersion, chosen.version());
+        List<Receipt> receipts =
+                chosen.receipts().stream().filter(forget::covers).toList();
+        if (receipts.size() < LEAST_RECEIPTS || !(chosen.hasPages() || keys.areAllUpgraded())) {
+            return Result.done(false);
+        }
+        Topology topology = Objects.requireNonNull(keys.port().topology().get());
+        Key page = ReceiptPages.newRow(row, keys.newNumber(), topology::partitionOf);
+        return Result.then(
+                keys.repeat(page, new Transaction.Archive(receipts), deadlineNanos()),
+                archived -> Result.then(keys.repeat(row, forget, deadlineNanos()), forgotten -> {
+                    written(row, new Result.Done<>(forgotten));
+                    return Result.done(true);
+                }));
+    }
+
+    private long deadlineNanos() {
+        return keys.port().clock().monotonicNanos() + CALL_NANOS;
+    }
+}

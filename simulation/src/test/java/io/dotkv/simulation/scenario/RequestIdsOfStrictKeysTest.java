@@ -1,0 +1,259 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.paxos.Chosen;
+import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.storage.Outcome;
+import io.dotkv.storage.Refusal;
+import io.dotkv.storage.Storage;
+import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.strict.PaxosReply;
+import io.dotkv.storage.strict.Receipt;
+import io.dotkv.storage.strict.ReceiptPages;
+import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.strict.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A strict key that gets a new request id with each write. */
+@Tag("simulation")
+class RequestIdsOfStrictKeysTest {
+    private static final Bytes KEY = Bytes.utf8("k");
+    private static final Key ROW = KeySpace.KEYS.row(KEY);
+    private static final Transaction ADD = Transaction.of(new Transaction.Increment(KEY, 1, 0, Long.MAX_VALUE, 0));
+    private static final int AT_ONCE = 32;
+
+    /** The sum that each id got. */
+    private final List<Long> sums = new ArrayList<>();
+
+    private boolean hasOldMember;
+    private final SimulatedCluster c =
+            SimulatedCluster.of(Setup.of(3).withLateNodes(1).withDataLoss().with(new FaultHooks() {
+                @Override
+                public Storage client(NodeId caller, NodeId node, Storage storage) {
+                    return node.name().equals("n3") ? perhapsOld(storage) : storage;
+                }
+            }));
+    private final ScriptedNode n1 = c.node("n1");
+
+    @AfterEach
+    void close() {
+        c.close();
+    }
+
+    private Storage perhapsOld(Storage storage) {
+        return new ForwardingStorage(storage) {
+            @Override
+            public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
+                return hasOldMember && call.step() instanceof PaxosCall.Probe
+                        ? CompletableFuture.completedFuture(
+                                Outcome.refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, "no step")))
+                        : real.paxos(call);
+            }
+        };
+    }
+
+    private void replaceN3(boolean isOld) {
+        hasOldMember = isOld;
+        c.node("n3").kill();
+        c.pass(2 * SECOND);
+        c.node("n3").start();
+        c.awaitReady();
+        c.pass(5 * SECOND);
+    }
+
+    private static CompletionStage<Result<Chosen>> add(ScriptedNode node, TransactionId id) {
+        return node.replication().strict().write(ROW, ADD, id, node.deadlineNanos());
+    }
+
+    private long sum(CompletionStage<Result<Chosen>> added) {
+        return c.done(added).receipt().orElseThrow().numbers().getFirst();
+    }
+
+    private void write(int count, List<ScriptedNode> through) {
+        for (int left = count; left > 0; left -= AT_ONCE) {
+            IntStream.range(sums.size(), sums.size() + AT_ONCE)
+                    .mapToObj(id -> add(through.get(id % through.size()), TransactionId.of("id-" + id)))
+                    .toList()
+                    .forEach(added -> sums.add(sum(added)));
+        }
+    }
+
+    private void write(int count) {
+        write(count, c.nodes().subList(0, 3));
+    }
+
+    private void assertRetriesCountOnce(ScriptedNode through) {
+        for (int id = 0; id < sums.size(); id += 61) {
+            assertThat(sum(add(through, TransactionId.of("id-" + id)))).isEqualTo(sums.get(id));
+        }
+        write(AT_ONCE, List.of(through));
+        assertThat(sums).doesNotHaveDuplicates().allMatch(sum -> sum <= sums.size());
+    }
+
+    private Leaf stored() {
+        return n1.rows(ROW.bytes()).getFirst().row().leaves().getFirst();
+    }
+
+    private ScriptedNode proposer() {
+        Chosen read = c.done(n1.replication().strict().settle(ROW, n1.deadlineNanos()));
+        return c.nodes().get(read.ballot().node() - 1);
+    }
+
+    private List<ScriptedNode> besides(ScriptedNode node) {
+        return c.nodes().stream().limit(3).filter(other -> !other.equals(node)).toList();
+    }
+
+    @Test
+    void itsRowDoesNotGrowAndRetriesCountOnce() {
+        long sinceNanos = c.nowNanos();
+        for (int part = 0; part < 7; part++) {
+            write(640);
+            assertThat(stored().sizeBytes()).isLessThan(10_000);
+        }
+        assertThat(c.nowNanos() - sinceNanos).isLessThan(3 * SECOND);
+        c.pass(55 * SECOND);
+        assertRetriesCountOnce(c.node("n2"));
+        Transaction other = Transaction.of(new Transaction.Delete(KEY));
+        assertThatThrownBy(() -> c.done(
+                        n1.replication().strict().write(ROW, other, TransactionId.of("id-1"), n1.deadlineNanos())))
+                .hasMessageContaining("another change");
+    }
+
+    @Test
+    void anIdOfOneGroupIsNewInAnother() {
+        List<Key> rows = IntStream.range(0, SimulatedCluster.PARTITIONS + 1)
+                .mapToObj(group -> KeySpace.KEYS.row(Bytes.utf8("g" + group)))
+                .toList();
+        for (Key row : rows) {
+            for (int id = 0; id < 300; id++) {
+                String text = (id < 200 ? row.toString() : "") + id;
+                assertThat(sum(n1.replication().strict().write(row, ADD, TransactionId.of(text), n1.deadlineNanos())))
+                        .isEqualTo(id + 1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"proposer dies", "all restart", "disk is lost", "partitions move", "wall clocks jump"})
+    void retriesCountOnceAfter(String fault) {
+        write(640);
+        ScriptedNode proposer = proposer();
+        switch (fault) {
+            case "proposer dies" -> proposer.kill();
+            case "disk is lost" -> proposer.restart(SimulatedDisk::lose);
+            case "all restart" -> {
+                c.nodes().subList(0, 3).forEach(ScriptedNode::kill);
+                c.nodes().subList(0, 3).forEach(ScriptedNode::start);
+                c.awaitReady();
+            }
+            case "partitions move" -> {
+                c.node("n4").start();
+                c.passUntil(() -> c.holdersOf("k").contains("n4"));
+                c.awaitMoves();
+            }
+            default -> {
+                c.nodes().forEach(node -> node.machine().clock().jump(3_600_000));
+                proposer.kill();
+                c.pass(30 * SECOND);
+            }
+        }
+        assertRetriesCountOnce(besides(proposer).getFirst());
+    }
+
+    @Test
+    void aProposerThatHasMissedThePagesAppliesNoRetry() {
+        write(AT_ONCE);
+        ScriptedNode first = proposer();
+        first.kill();
+        write(640, besides(first));
+        besides(first).getFirst().kill();
+        first.start();
+        c.passUntil(() -> first.machine().isUp());
+        ScriptedNode survivor = besides(first).getLast();
+        var retry = add(survivor, TransactionId.of("id-100"));
+        assertThat(sum(retry)).isEqualTo(sums.get(100));
+        assertRetriesCountOnce(survivor);
+    }
+
+    @Test
+    void aDeletedKeyKeepsItsIdsAndThenLeavesNoRows() {
+        write(640);
+        c.done(n1.replication().strict().write(ROW, Transaction.of(new Transaction.Delete(KEY)), n1.deadlineNanos()));
+        c.pass(55 * SECOND);
+        Chosen retry = c.done(add(n1, TransactionId.of("id-0")));
+        assertThat(retry.group().entries()).isEmpty();
+        c.pass(120 * SECOND);
+        c.nodes()
+                .subList(0, 3)
+                .forEach(node -> assertThat(node.rows(Key.RESERVED)).isEmpty());
+    }
+
+    @Test
+    void besideAnOldMemberRowsKeepTheirFormat() {
+        replaceN3(true);
+        TransactionId ofAnn = TransactionId.of("1").ofUser("ann");
+        sums.add(sum(add(n1, ofAnn)));
+        write(320);
+        assertThat(stored().payload().array()[0]).as("format").isEqualTo((byte) 1);
+        assertThat(n1.rows(KeySpace.RECEIPTS.prefix())).isEmpty();
+
+        replaceN3(false);
+        write(1024);
+        assertThat(stored().sizeBytes()).isLessThan(10_000);
+        assertThat(sum(add(c.node("n3"), ofAnn))).isEqualTo(1);
+    }
+
+    @Test
+    void aFullGroupAsksForARetryAndMakesRoom() {
+        // Only a page can be filled with one write. Otherwise it is a group like any other.
+        Key row = ReceiptPages.newRow(ROW, 0, any -> new PartitionId(0));
+        List<Receipt> receipts = IntStream.range(0, 4096)
+                .mapToObj(id -> new Receipt(TransactionId.of("old-" + id), 0, Receipt.Status.APPLIED, 1, List.of()))
+                .toList();
+        StrictKeys keys = n1.replication().strict();
+        c.done(keys.write(row, Transaction.of(new Transaction.Archive(receipts)), n1.deadlineNanos()));
+
+        assertThatThrownBy(() -> c.done(keys.write(row, ADD, TransactionId.of("new"), n1.deadlineNanos())))
+                .hasMessageContaining("OVERLOADED");
+        c.pass(SECOND / 5);
+        assertThat(sum(keys.write(row, ADD, TransactionId.of("new"), n1.deadlineNanos())))
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "job#1"})
+    void idsOfDifferentUsersDoNotCollide(String id) {
+        long ofAnn = sum(add(n1, TransactionId.of(id).ofUser("ann")));
+        write(640);
+        long ofBen = sum(add(n1, TransactionId.of(id).ofUser("ben")));
+        assertThat(ofBen).isEqualTo(642);
+        sum(add(n1, TransactionId.of("job#2").ofUser("cem")));
+        assertThat(sum(add(c.node("n2"), TransactionId.of(id).ofUser("ann")))).isEqualTo(ofAnn);
+        assertThat(sum(add(c.node("n3"), TransactionId.of(id).ofUser("ben")))).isEqualTo(ofBen);
+    }
+}

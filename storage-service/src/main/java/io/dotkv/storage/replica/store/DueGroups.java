@@ -1,0 +1,110 @@
+package io.dotkv.storage.replica.store;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.engine.DamagedDataException;
+import io.dotkv.storage.engine.View;
+import io.dotkv.storage.strict.KeySpace;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The groups of strict keys that are due now or within two seconds. It reads the marks of the {@link ExpiryIndex} ahead
+ * of their time, by the own wall clock alone. That is safe, because it only makes the proposer look at a group.
+ *
+ * <p>The shard's thread; {@link #take} from any.
+ */
+public final class DueGroups {
+    private static final int MOST_GROUPS = 256;
+    private static final int MARKS_AT_ONCE = 4096;
+    private static final long AHEAD_MILLIS = 2_000;
+
+    /** Older marks are found by the sweep of the index. */
+    private static final long BEHIND_MILLIS = 30_000;
+
+    /** The proposer's monotonic clock must have passed the time too, and both clocks are rounded. */
+    private static final long ROUNDING_MILLIS = 5;
+
+    private final EngineKeys keys;
+    private final View view;
+    private final Map<Key, Long> dueMillis = new LinkedHashMap<>();
+
+    /** The marks before this one have been read. */
+    private byte[] next;
+
+    DueGroups(EngineKeys keys, View view) {
+        this.keys = keys;
+        this.view = view;
+        this.next = keys.due(0, Bytes.EMPTY);
+    }
+
+    /** Moves up to so many groups that are due to a list. */
+    public synchronized void take(long wallMillis, List<Key> into, int limit) {
+        int left = limit;
+        for (Iterator<Map.Entry<Key, Long>> all = dueMillis.entrySet().iterator(); left > 0 && all.hasNext(); ) {
+            Map.Entry<Key, Long> group = all.next();
+            if (group.getValue() + ROUNDING_MILLIS <= wallMillis) {
+                into.add(group.getKey());
+                all.remove();
+                left--;
+            }
+        }
+    }
+
+    /** Adds a group unless there is no room. Returns whether it has it. */
+    private synchronized boolean offer(Key row, long millis) {
+        if (dueMillis.size() >= MOST_GROUPS && !dueMillis.containsKey(row)) {
+            return false;
+        }
+        dueMillis.merge(row, millis, Math::min);
+        return true;
+    }
+
+    /** The mark of a row has moved; 0 stands for no mark. */
+    void moved(Key row, long fromMillis, long toMillis) {
+        if (!KeySpace.isGroup(row)) {
+            return;
+        }
+        synchronized (this) {
+            dueMillis.remove(row, fromMillis);
+        }
+        byte[] mark = keys.due(toMillis, row.bytes());
+        if (toMillis != 0 && isBefore(mark, next) && !offer(row, toMillis)) {
+            next = mark;
+        }
+    }
+
+    /** Reads the marks that are due soon. The index has none before {@code first}. */
+    void lookAhead(long wallMillis, byte[] first) {
+        byte[] end = keys.due(wallMillis + AHEAD_MILLIS, Bytes.EMPTY);
+        byte[] from = later(later(next, first), keys.due(Math.max(0, wallMillis - BEHIND_MILLIS), Bytes.EMPTY));
+        next = isBefore(from, end) ? read(from, end) : end;
+    }
+
+    /** Returns where to go on. */
+    private byte[] read(byte[] from, byte[] end) {
+        try (Cursor marks = view.scan(from, end)) {
+            for (int left = MARKS_AT_ONCE; marks.next(); left--) {
+                ExpiryIndex.Mark mark = EngineKeys.markOf(marks.key());
+                if (left == 0 || (KeySpace.isGroup(mark.key()) && !offer(mark.key(), mark.millis()))) {
+                    return marks.key();
+                }
+            }
+        } catch (DamagedDataException e) {
+            // The engine has noted it, and is rebuilt at the next start.
+        }
+        return end;
+    }
+
+    private static byte[] later(byte[] one, byte[] other) {
+        return isBefore(one, other) ? other : one;
+    }
+
+    private static boolean isBefore(byte[] one, byte[] other) {
+        return Arrays.compareUnsigned(one, other) < 0;
+    }
+}
