@@ -2,6 +2,8 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.dotkv.proto.feed.v1.Change;
 import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.CommitResponse;
@@ -111,6 +113,31 @@ class WatchCommandTest {
                 .isEqualTo(42);
         assertThat(position).hasContent("first");
         assertThat(watch("1m", "--exec", " ").exitCode()).isEqualTo(2);
+    }
+
+    private JsonObject cloudEventOf(String cluster, String... options) {
+        WatchResponse.Builder answer = written("t", "k").setClusterId(cluster).setCaughtUp(true);
+        answer.getChangesBuilder(0)
+                .setPartition(7)
+                .setId("7/1.1:2")
+                .getTimeBuilder()
+                .setSeconds(1);
+        answers.clear();
+        answers.add(answer.build());
+        return JsonParser.parseString(watch("1m", options).out()).getAsJsonObject();
+    }
+
+    @Test
+    void equalEventsOfTwoClustersAreDifferentCloudEvents() {
+        JsonObject one = cloudEventOf("aa", "--cloudevents");
+        assertThat(one.get("id").getAsString()).isEqualTo("aa/7/1.1:2");
+        assertThat(one.get("source").getAsString()).isEqualTo("/dotkv/partitions/7");
+        assertThat(one.get("dotkvcluster").getAsString()).isEqualTo("aa");
+        JsonObject other = cloudEventOf("bb", "--cloudevents", "--source=//shop.example/staging");
+        assertThat(other.get("id")).isNotEqualTo(one.get("id"));
+        assertThat(other.get("source").getAsString()).isEqualTo("//shop.example/staging/partitions/7");
+        assertThat(cloudEventOf("", "--cloudevents").get("id").getAsString()).isEqualTo("7/1.1:2");
+        assertThat(watch("1m", "--cloudevents", "--source=no uri").exitCode()).isEqualTo(2);
     }
 
     @Test

@@ -28,6 +28,7 @@
  *   {@link io.dotkv.replication.paxos.Chosen}, served by {@link io.dotkv.replication.grpc.strict.StrictGrpcService},
  *   {@link io.dotkv.replication.grpc.strict.LockGrpcService}.
  * <li><b>Feeds.</b> {@link io.dotkv.replication.feed.Feeds}, {@link io.dotkv.replication.feed.Watch},
+ *   {@link io.dotkv.replication.feed.ConsumerGroup},
  *   {@link io.dotkv.replication.feed.GroupUser}, {@link io.dotkv.replication.feed.Feed},
  *   {@link io.dotkv.replication.feed.FeedBatch}, served within a
  *   {@link io.dotkv.replication.grpc.stream.StreamBudget} by

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
@@ -28,6 +29,7 @@ import io.dotkv.launcher.tls.PemFiles;
 import io.dotkv.launcher.tls.TlsFiles;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ProbeRequest;
+import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
@@ -572,6 +574,29 @@ final class AccessControlTest {
         assertThat(manage("token list -o json")).contains(credentials.serial("j" + admitted.getFirst()));
         assertThat(run(0, "security whoami --certs ~/j" + admitted.getFirst()).out())
                 .contains("node j");
+    }
+
+    @Test
+    void aConsumerGroupBelongsToItsFirstReaderAndToWriters() throws Exception {
+        WatchRequest join = WatchRequest.newBuilder()
+                .setPrefix("mail/")
+                .setGroup("mail/group")
+                .setUntilCaughtUp(true)
+                .build();
+        var owner =
+                FeedServiceGrpc.newBlockingStub(user("mailer", "read mail/")).withDeadlineAfter(PATIENCE);
+        CommitRequest commit = CommitRequest.newBuilder()
+                .setGroup("mail/group")
+                .setToken(Iterators.getLast(owner.watch(join)).getToken())
+                .build();
+        var _ = owner.commit(commit);
+        var other =
+                FeedServiceGrpc.newBlockingStub(user("curious", "read mail/")).withDeadlineAfter(PATIENCE);
+        assertThatThrownBy(() -> other.commit(commit)).hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> other.watch(join).next()).hasMessageContaining("belongs to another user");
+        var _ = FeedServiceGrpc.newBlockingStub(user("postmaster", "read-write mail/"))
+                .withDeadlineAfter(PATIENCE)
+                .commit(commit);
     }
 
     @Test

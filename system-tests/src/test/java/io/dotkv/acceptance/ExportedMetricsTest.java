@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.dotkv.launcher.Run;
 import io.dotkv.launcher.metrics.DocumentedMetric;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.ReadAtRequest;
@@ -14,6 +15,8 @@ import io.dotkv.proto.replication.v1.PutManyRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScanRequest;
+import io.dotkv.proto.strict.v1.LockRequest;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -24,6 +27,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -31,11 +35,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("acceptance")
 class ExportedMetricsTest {
     @Test
-    void aNodeExportsWhatHappenedUnderTheDocumentedNames() throws IOException {
+    void aNodeExportsWhatHappenedUnderTheDocumentedNames(@TempDir Path folder) throws IOException {
         Queue<String> exports = new ConcurrentLinkedQueue<>();
         HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         receiver.createContext("/v1/metrics", request -> {
@@ -59,13 +64,15 @@ class ExportedMetricsTest {
                     .isEmpty();
             operationsAreCountedOnEachPath(node);
             siblingsAreCounted(node);
+            groupsLocksAndBackupsShow(node, folder);
             matchesTheList(scrape(node));
             cluster.node(2).kill();
             theLossOfTheMajorityShows(node);
 
             Calls.await("an export", () -> String.join("", exports).contains("dotkv.request.duration"));
             assertThat(node.stop()).isZero();
-            assertThat(String.join("", exports)).contains("service.instance.id", "dotkv.engine.sync.duration");
+            assertThat(String.join("", exports))
+                    .contains("service.instance.id", "dotkv.cluster.id", "dotkv.engine.sync.duration");
         } finally {
             receiver.stop(0);
         }
@@ -122,6 +129,39 @@ class ExportedMetricsTest {
                 "dotkv_storage_conflicts_total 1.0",
                 "dotkv_storage_siblings_max 2.0",
                 "dotkv_storage_refusals_total{reason=\"too_many_siblings\"} 1.0");
+    }
+
+    private static void groupsLocksAndBackupsShow(RunningNode node, Path folder) {
+        assertThat(scrape(node)).doesNotContain("dotkv_backup_age", "dotkv_feed_group");
+        for (String line : List.of(
+                "put brief v --ttl 1ms",
+                "watch k --group mailer --once",
+                "backup create " + folder.resolve("backup"))) {
+            run(node, line);
+        }
+        for (int claimant = 0; claimant < 2; claimant++) {
+            var locks = LockServiceGrpc.newBlockingStub(node.channel()).withDeadlineAfter(Calls.PATIENCE);
+            var _ = locks.lock(LockRequest.newBuilder()
+                    .setName("job")
+                    .setLease(run(node, "lease grant --ttl 5m"))
+                    .build());
+        }
+
+        awaitLines(
+                node,
+                "dotkv_feed_group_lag_seconds{group=\"mailer\"} [1-9]\\d?\\d?\\.\\d+",
+                "dotkv_feed_group_members{group=\"mailer\"} 0.0",
+                "dotkv_backup_age_seconds \\d\\d?\\d?\\.\\d+",
+                "dotkv_lock_wait_seconds_count{outcome=\"acquired\"} 1",
+                "dotkv_lock_wait_seconds_count{outcome=\"held\"} 1",
+                "dotkv_lock_waiters 0.0",
+                "dotkv_expiry_keys_total 1.0");
+    }
+
+    private static String run(RunningNode node, String line) {
+        Run run = Run.of((line + " -t 1m -e " + node.endpoint()).split(" "));
+        assertThat(run.exitCode()).as("%s: %s", line, run.err()).isZero();
+        return run.out().strip();
     }
 
     private static void theLossOfTheMajorityShows(RunningNode node) {

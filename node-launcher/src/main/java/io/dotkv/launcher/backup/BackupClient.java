@@ -6,6 +6,8 @@ import io.dotkv.launcher.client.CallFailed;
 import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.Endpoint;
 import io.dotkv.launcher.client.RetryDecision;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.RecordBackupRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
@@ -66,6 +68,22 @@ public final class BackupClient implements AutoCloseable {
 
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws CallFailed, IOException {
         return retry((calls, endpoint, failures) -> calls.readAt(endpoint, method, request));
+    }
+
+    /** Tells the cluster of a complete backup. Nodes that know no such call have no metric of it either. */
+    public void record(BackupStore.Backup backup) throws CallFailed {
+        try {
+            client.repeat(
+                    BackupServiceGrpc.getRecordBackupMethod(),
+                    RecordBackupRequest.newBuilder()
+                            .setClusterId(backup.manifest().getSource().getClusterId())
+                            .setStarted(backup.manifest().getStarted())
+                            .build());
+        } catch (CallFailed failure) {
+            if (failure.code() != Status.Code.UNIMPLEMENTED) {
+                throw failure;
+            }
+        }
     }
 
     <T> T retry(Attempt<T> attempt) throws CallFailed, IOException {

@@ -2,6 +2,7 @@ package io.dotkv.launcher.metrics;
 
 import com.google.common.base.Suppliers;
 import io.dotkv.launcher.client.HostPort;
+import io.dotkv.launcher.otlp.OtlpTarget;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.prometheus.PrometheusMetricReader;
@@ -38,7 +39,17 @@ final class MetricsExporters {
     private final SdkMeterProvider provider;
     private @Nullable MetricsServer server;
 
-    MetricsExporters(MetricsSettings settings, String node, Optional<Supplier<SslContext>> tls) throws IOException {
+    /** The export over OTLP. */
+    record Push(OtlpTarget receiver, Optional<Duration> interval, Supplier<String> clusterId) {
+        PeriodicMetricReader reader() {
+            return PeriodicMetricReader.builder(new OtlpMetricsExporter(receiver, clusterId))
+                    .setInterval(interval.orElse(OTLP_INTERVAL))
+                    .build();
+        }
+    }
+
+    MetricsExporters(Optional<HostPort> listen, Optional<Push> push, String node, Optional<Supplier<SslContext>> tls)
+            throws IOException {
         SdkMeterProviderBuilder builder = SdkMeterProvider.builder()
                 .setExemplarFilter(ExemplarFilter.alwaysOff())
                 .setResource(Resource.builder()
@@ -49,8 +60,8 @@ final class MetricsExporters {
                                 Objects.requireNonNullElse(
                                         Metrics.class.getPackage().getImplementationVersion(), "unknown"))
                         .build());
-        if (settings.listen().isPresent()) {
-            HostPort address = settings.listen().get();
+        if (listen.isPresent()) {
+            HostPort address = listen.get();
             PrometheusMetricReader reader = PrometheusMetricReader.builder()
                     .setOtelScopeLabelsEnabled(false)
                     .build();
@@ -63,11 +74,7 @@ final class MetricsExporters {
                     tls.isPresent() ? "https" : "http",
                     new HostPort(address.host(), server.port()));
         }
-        settings.otlp()
-                .ifPresent(
-                        url -> builder.registerMetricReader(PeriodicMetricReader.builder(new OtlpMetricsExporter(url))
-                                .setInterval(OTLP_INTERVAL)
-                                .build()));
+        push.ifPresent(each -> builder.registerMetricReader(each.reader()));
         // The SDK would add metrics about itself.
         provider = builder.registerView(
                         InstrumentSelector.builder().setName("otel.*").build(),

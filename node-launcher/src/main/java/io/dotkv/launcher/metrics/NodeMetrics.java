@@ -6,9 +6,12 @@ import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.cluster.register.state.RegisteredMember;
 import io.dotkv.gossip.LocalGossip;
 import io.dotkv.launcher.live.LogQueue;
+import io.dotkv.launcher.otlp.OtelVariables;
 import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.replication.Replication;
+import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.engine.Engine;
 import io.dotkv.storage.local.LocalStorage;
@@ -36,6 +39,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final Metrics metrics;
 
     private volatile Map<Integer, String> names = Map.of();
+    private volatile Supplier<String> clusterId = () -> "";
 
     /**
      * Starts the exporters.
@@ -44,13 +48,23 @@ public final class NodeMetrics implements AutoCloseable {
      * @throws IOException when that port cannot be opened
      */
     public NodeMetrics(MetricsSettings settings, String node, Optional<Supplier<SslContext>> tls) throws IOException {
-        exporters = settings.listen().isPresent() || settings.otlp().isPresent()
-                ? new MetricsExporters(settings, node, tls)
+        OtelVariables variables = OtelVariables.ofProcess();
+        Optional<MetricsExporters.Push> push = variables
+                .target(OtelVariables.Signal.METRICS, settings.otlp())
+                .map(receiver ->
+                        new MetricsExporters.Push(receiver, variables.metricInterval(), () -> clusterId.get()));
+        exporters = settings.listen().isPresent() || push.isPresent()
+                ? new MetricsExporters(settings.listen(), push, node, tls)
                 : null;
         metrics = new Metrics((exporters == null ? MeterProvider.noop() : exporters.provider()).get("io.dotkv"));
         if (exporters != null) {
             ProcessMetrics.define(metrics);
         }
+    }
+
+    /** Sets who knows the id of the cluster. It is empty until the process has one. */
+    public void identify(Supplier<String> cluster) {
+        clusterId = cluster;
     }
 
     /** What the gRPC server needs to measure its calls. Call it once. */
@@ -68,6 +82,10 @@ public final class NodeMetrics implements AutoCloseable {
         }
         FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
         failures = shared;
+        if (service.bindService().getServiceDescriptor().getName().equals(LockServiceGrpc.SERVICE_NAME)) {
+            LockMetrics locks = new LockMetrics(metrics);
+            return () -> ServerInterceptors.intercept(service, shared, locks);
+        }
         return () -> ServerInterceptors.intercept(service, shared);
     }
 
@@ -94,6 +112,7 @@ public final class NodeMetrics implements AutoCloseable {
         }
         if (storage != null) {
             StorageMetrics.define(metrics, storage, number -> names.getOrDefault(number, "#" + number));
+            StrictRowMetrics.define(metrics, storage);
         }
         if (gossip != null) {
             ClusterMetrics.define(metrics, gossip);
@@ -131,6 +150,14 @@ public final class NodeMetrics implements AutoCloseable {
                                 Long::doubleValue));
         metrics.counter("dotkv.security.audit_dropped", "", "Lines that the audit log has dropped.", () ->
                 (double) security.droppedAuditLines());
+    }
+
+    public void observe(StreamBudget streams) {
+        metrics.gauge(
+                "dotkv.server.unsent_streams",
+                "By",
+                "Large answers of watches and backups that clients have not received.",
+                () -> (double) streams.heldBytes());
     }
 
     public void observe(LogQueue log) {

@@ -1,18 +1,22 @@
 package io.dotkv.launcher.metrics;
 
+import io.dotkv.launcher.otlp.OtlpTarget;
 import io.opentelemetry.exporter.otlp.http.metrics.OtlpHttpMetricExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
+import io.opentelemetry.sdk.common.InstrumentationScopeInfo;
 import io.opentelemetry.sdk.metrics.InstrumentType;
 import io.opentelemetry.sdk.metrics.data.AggregationTemporality;
+import io.opentelemetry.sdk.metrics.data.Data;
 import io.opentelemetry.sdk.metrics.data.MetricData;
+import io.opentelemetry.sdk.metrics.data.MetricDataType;
 import io.opentelemetry.sdk.metrics.export.MetricExporter;
 import io.opentelemetry.sdk.metrics.export.PeriodicMetricReader;
-import java.net.URI;
-import java.time.Duration;
+import io.opentelemetry.sdk.resources.Resource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -21,7 +25,6 @@ import org.slf4j.LoggerFactory;
 /** Sends metrics over OTLP/HTTP. It logs one line when that begins to fail, and one when it works again. */
 final class OtlpMetricsExporter implements MetricExporter {
     private static final Logger LOG = LoggerFactory.getLogger(OtlpMetricsExporter.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * These would log each failed export, with a stack trace. A logger keeps its filter only while it is referenced.
@@ -33,25 +36,69 @@ final class OtlpMetricsExporter implements MetricExporter {
 
     private static final Pattern FAILED = Pattern.compile("Failed to export \\d* ?metric|Exporter failed");
 
-    private final String receiver;
+    private final OtlpTarget receiver;
+    private final Supplier<String> clusterId;
     private final MetricExporter exporter;
     private final AtomicBoolean works = new AtomicBoolean(true);
 
-    OtlpMetricsExporter(URI url) {
+    /** A metric of another resource. */
+    private record Relabelled(MetricData metric, Resource getResource) implements MetricData {
+        @Override
+        public InstrumentationScopeInfo getInstrumentationScopeInfo() {
+            return metric.getInstrumentationScopeInfo();
+        }
+
+        @Override
+        public String getName() {
+            return metric.getName();
+        }
+
+        @Override
+        public String getDescription() {
+            return metric.getDescription();
+        }
+
+        @Override
+        public String getUnit() {
+            return metric.getUnit();
+        }
+
+        @Override
+        public MetricDataType getType() {
+            return metric.getType();
+        }
+
+        @Override
+        public Data<?> getData() {
+            return metric.getData();
+        }
+    }
+
+    OtlpMetricsExporter(OtlpTarget receiver, Supplier<String> clusterId) {
         LIBRARY_LOGS.forEach(
                 log -> log.setFilter(line -> !FAILED.matcher(line.getMessage()).lookingAt()));
-        receiver = url.getAuthority();
+        this.receiver = receiver;
+        this.clusterId = clusterId;
         // Totals are cumulative, so the next export replaces a retry.
         exporter = OtlpHttpMetricExporter.builder()
-                .setEndpoint(url.toString())
-                .setTimeout(TIMEOUT)
+                .setEndpoint(receiver.url().toString())
+                .setHeaders(receiver::headers)
+                .setTimeout(receiver.timeout())
+                .setCompression(receiver.compression())
                 .setRetryPolicy(null)
                 .build();
     }
 
     @Override
     public CompletableResultCode export(Collection<MetricData> metrics) {
-        CompletableResultCode result = exporter.export(metrics);
+        if (metrics.isEmpty()) {
+            return CompletableResultCode.ofSuccess();
+        }
+        // All are of one provider, and the SDK groups them by the identity of their resource.
+        Resource resource = receiver.resource(metrics.iterator().next().getResource(), clusterId.get());
+        CompletableResultCode result = exporter.export(metrics.stream()
+                .<MetricData>map(each -> new Relabelled(each, resource))
+                .toList());
         return result.whenComplete(() -> {
             boolean worked = works.getAndSet(result.isSuccess());
             if (worked && !result.isSuccess()) {
@@ -59,7 +106,7 @@ final class OtlpMetricsExporter implements MetricExporter {
                         .map(Throwable::getCause)
                         .orElse(null);
                 LOG.warn(
-                        "Metrics cannot be sent to {}: {}. Check the receiver and --otlp-metrics.",
+                        "Metrics cannot be sent to {}: {}. Check the receiver, and --otlp-metrics or the OTEL variables.",
                         receiver,
                         cause == null ? "it refused them" : cause.toString());
             } else if (!worked && result.isSuccess()) {

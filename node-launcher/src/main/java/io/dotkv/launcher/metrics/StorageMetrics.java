@@ -10,6 +10,7 @@ import io.opentelemetry.api.metrics.DoubleHistogram;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.LongUnaryOperator;
 
 /** The metrics of the storage layer. */
 final class StorageMetrics {
@@ -21,7 +22,10 @@ final class StorageMetrics {
     static void define(Metrics metrics, LocalStorage storage, IntFunction<String> names) {
         DoubleHistogram batches = metrics.histogram("dotkv.storage.batch.tasks", "", "Tasks in a group commit.", TASKS);
         storage.onCommit(batches::record);
-        metrics.observe("queues", storage::statistics, StorageMetrics::queues);
+        metrics.observe("queues", storage::statistics, of -> {
+            queues(of);
+            expiry(of);
+        });
         metrics.observe("storage", () -> described(Metrics.await(storage.describe())), of -> {
             content(of);
             siblingsAndDamage(of);
@@ -47,6 +51,28 @@ final class StorageMetrics {
                         StorageStatistics::readQueue);
         of.by("reason", StorageStatistics::refusals)
                 .counter("dotkv.storage.refusals", "", "Calls that a replica on this node refused.", Long::doubleValue);
+    }
+
+    private static void expiry(SnapshotMetrics<StorageStatistics> of) {
+        LongUnaryOperator expired = increases();
+        of.whole()
+                .counter(
+                        "dotkv.expiry.keys",
+                        "",
+                        "Times that expired values were removed from a key.",
+                        it -> expired.applyAsLong(it.expiredRows()))
+                .gauge(
+                        "dotkv.expiry.lag",
+                        "s",
+                        "Upper bound of the time for which the removal of expired values is overdue.",
+                        it -> it.expiryLagMillis() / 1e3);
+    }
+
+    /** A sum over the replicas falls when one moves away, which Prometheus would take for a restart. */
+    private static LongUnaryOperator increases() {
+        AtomicLong last = new AtomicLong();
+        AtomicLong total = new AtomicLong();
+        return sum -> total.addAndGet(Math.max(0, sum - last.getAndSet(sum)));
     }
 
     private static void content(SnapshotMetrics<StorageDescription> of) {
@@ -83,15 +109,13 @@ final class StorageMetrics {
     }
 
     private static void siblingsAndDamage(SnapshotMetrics<StorageDescription> of) {
-        // The sum over the replicas falls when one moves away, which Prometheus would take for a restart.
-        AtomicLong last = new AtomicLong();
-        AtomicLong conflicts = new AtomicLong();
+        LongUnaryOperator conflicts = increases();
         of.part(StorageDescription::siblings)
                 .counter(
                         "dotkv.storage.conflicts",
                         "",
                         "Times that a key got siblings.",
-                        it -> conflicts.addAndGet(Math.max(0, it.conflicts() - last.getAndSet(it.conflicts()))))
+                        it -> conflicts.applyAsLong(it.conflicts()))
                 .gauge(
                         "dotkv.storage.siblings.max",
                         "",

@@ -118,7 +118,8 @@ final class Layers {
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().ofHeap(STREAM)));
         this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange);
-        this.diagnostics = new Diagnostics(settings.name().name(), settings.live(), ports.clock(), peers::channelOf);
+        this.diagnostics = new Diagnostics(
+                settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
         assembly.onClose(diagnostics::close);
     }
 
@@ -139,6 +140,7 @@ final class Layers {
             // Only to learn the users.
             var _ = attach();
         }
+        metrics.identify(this::clusterId);
         metrics.observe(storage, gossip, cluster, replication);
         services.replaceAll(metrics::metered);
         services.replaceAll(diagnostics::observed);
@@ -162,6 +164,13 @@ final class Layers {
     /** This node, as its cluster layer has shown it. */
     private NodeIdentity self() {
         return self;
+    }
+
+    /** Empty until a layer of this process knows it. */
+    private String clusterId() {
+        return self.clusterId().isEmpty() && storage != null
+                ? storage.identity().clusterId()
+                : self.clusterId();
     }
 
     private void follow(Cluster members) {
@@ -330,6 +339,7 @@ final class Layers {
     /** The services whose streams share a budget. */
     private void addStreamingServices(LocalReplication local, ReplicationGrpcSettings rpcs) {
         StreamBudget budget = new StreamBudget(settings.memory().network() / 4, ports.clock(), ports.scheduler());
+        metrics.observe(budget);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         BindableService backups = new BackupGrpcService(local.backups(), ports.clock(), budget, rpcs);
         BindableService feeds = new FeedGrpcService(local.feeds(), ports.clock(), budget, rpcs, GroupUsers::of);

@@ -211,7 +211,11 @@ final class AccessTable {
     }
 
     private void administration() {
-        allow(OPERATE, BackupServiceGrpc.getDescribeSourceMethod(), BackupServiceGrpc.getReadSnapshotMethod());
+        allow(
+                OPERATE,
+                BackupServiceGrpc.getDescribeSourceMethod(),
+                BackupServiceGrpc.getReadSnapshotMethod(),
+                BackupServiceGrpc.getRecordBackupMethod());
         allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod());
         allow(USER, NodeServiceGrpc.getGetTraceMethod());
         allow(OPERATE, NodeServiceGrpc.getGetConfigMethod());

@@ -11,13 +11,13 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
-import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.SdkTracerProviderBuilder;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
-import java.net.URI;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -43,14 +43,20 @@ final class NodeTracer implements Tracer, AutoCloseable {
     private final SamplingQuota drawn;
     private volatile double ratio;
 
-    NodeTracer(String node, LiveOptions.Traces options, RecentSpans recent, LiveSettings live, Clock clock) {
+    NodeTracer(
+            String node,
+            LiveOptions.Traces options,
+            RecentSpans recent,
+            LiveSettings live,
+            Clock clock,
+            Optional<SpanExporter> export) {
         SdkTracerProviderBuilder builder = SdkTracerProvider.builder()
                 .addResource(Resource.builder()
                         .put("service.name", "dotkv")
                         .put("service.instance.id", node)
                         .build())
                 .addSpanProcessor(recent);
-        options.otlp().map(NodeTracer::exporter).ifPresent(builder::addSpanProcessor);
+        export.map(NodeTracer::batched).ifPresent(builder::addSpanProcessor);
         provider = builder.build();
         sdk = provider.get("io.dotkv");
         LongSupplier perSecond = live.number(
@@ -65,12 +71,8 @@ final class NodeTracer implements Tracer, AutoCloseable {
                 share -> ratio = share.doubleValue());
     }
 
-    private static BatchSpanProcessor exporter(URI url) {
-        OtlpHttpSpanExporter otlp = OtlpHttpSpanExporter.builder()
-                .setEndpoint(url.toString())
-                .setTimeout(Duration.ofSeconds(10))
-                .build();
-        return BatchSpanProcessor.builder(otlp)
+    private static BatchSpanProcessor batched(SpanExporter exporter) {
+        return BatchSpanProcessor.builder(exporter)
                 .setMaxQueueSize(EXPORT_QUEUE_SPANS)
                 .setScheduleDelay(Duration.ofSeconds(1))
                 .build();

@@ -25,8 +25,8 @@ class NodeTracerTest {
     private final RecentSpans recent = new RecentSpans("n1");
 
     @AutoClose
-    private final NodeTracer tracer =
-            new NodeTracer("n1", new LiveOptions.Traces(Optional.empty(), BigDecimal.ZERO, 10), recent, live, time);
+    private final NodeTracer tracer = new NodeTracer(
+            "n1", new LiveOptions.Traces(Optional.empty(), BigDecimal.ZERO, 10), recent, live, time, Optional.empty());
 
     private long sampledOf10000(TraceContext context) {
         return IntStream.range(0, 10_000)

@@ -17,6 +17,7 @@ import io.dotkv.replication.strict.Sequences;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.RowPage.KeyedRow;
 import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,9 @@ import java.util.function.Function;
 public final class Backups {
     /** The source can go on after its last backup. Its tokens are covered for so many changes of its register. */
     private static final long SPARE_EPOCHS = 100_000;
+
+    /** The row with the start of the newest complete backup. Backups leave it out, like the progress of restores. */
+    public static final Key LAST_BACKUP = KeySpace.RESTORES.row(Bytes.utf8("last backup"));
 
     private static final int ROWS_AT_ONCE = 32;
 
@@ -87,6 +91,17 @@ public final class Backups {
                         ? Result.refused(new Failure(
                                 Failure.Reason.INVALID_REQUEST, "The cluster has no partition " + partition + "."))
                         : new SnapshotReader(port, topology, new PartitionId(partition), attempt, taker).start());
+    }
+
+    /** Notes a complete backup of this cluster. Returns whether it is the newest. */
+    public CompletionStage<Result<Boolean>> record(String clusterId, long startedMillis, long deadlineNanos) {
+        long millis = Math.min(startedMillis, port.clock().wallMillis());
+        return Result.then(topologyOf(clusterId), topology -> groups.raise(LAST_BACKUP, millis, deadlineNanos));
+    }
+
+    /** The wall time in a state of {@link #LAST_BACKUP}; 0 if there is none. */
+    public static long startedMillis(Group lastBackup) {
+        return Sequences.numberIn(lastBackup);
     }
 
     /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,7 +30,7 @@ import java.util.stream.IntStream;
  * member NAME  empty, with a time to live
  * </pre>
  */
-record ConsumerGroup(Group keys) {
+public record ConsumerGroup(Group keys) {
     private static final long MEMBER_MILLIS = 10_000;
     private static final Bytes FILTER = Bytes.utf8("filter");
     private static final Bytes OWNER = Bytes.utf8("owner");
@@ -106,7 +107,21 @@ record ConsumerGroup(Group keys) {
         }
     }
 
-    boolean exists() {
+    /**
+     * The wall time up to which the changes of all partitions are committed. A partition that is still at its beginning
+     * counts with the creation of the group. Empty if neither is known.
+     */
+    public OptionalLong committedMillis() {
+        long createdMillis = value(CREATED).isEmpty()
+                ? 0
+                : Longs.fromByteArray(value(CREATED).array());
+        return positions().values().stream()
+                .mapToLong(each -> each.currentMillis() == 0 ? createdMillis : each.currentMillis())
+                .filter(millis -> millis > 0)
+                .min();
+    }
+
+    public boolean exists() {
         return keys.entry(FILTER).isPresent();
     }
 
@@ -129,7 +144,7 @@ record ConsumerGroup(Group keys) {
                 .toList();
     }
 
-    List<Bytes> members() {
+    public List<Bytes> members() {
         return keys.entries().keySet().stream()
                 .filter(key -> key.startsWith(MEMBER))
                 .toList();

@@ -94,6 +94,11 @@ public final class Feeds {
         scheduler.execute(() -> poller.release(partitions));
     }
 
+    /** The id of the cluster, once a watch is open. */
+    public String clusterId() {
+        return topology().agreement().clusterId();
+    }
+
     Topology topology() {
         return Objects.requireNonNull(port.topology().get());
     }

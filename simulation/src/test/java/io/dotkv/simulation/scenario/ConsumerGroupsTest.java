@@ -7,6 +7,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.Consistency;
 import io.dotkv.replication.Failure;
+import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.feed.FeedBatch;
 import io.dotkv.replication.feed.GroupUser;
 import io.dotkv.replication.feed.Watch;
@@ -18,6 +19,7 @@ import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.Outcome;
 import io.dotkv.storage.Storage;
 import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.strict.KeySpace;
 import io.dotkv.storage.strict.PaxosCall;
 import io.dotkv.storage.strict.PaxosReply;
 import java.util.List;
@@ -103,6 +105,27 @@ class ConsumerGroupsTest {
         commit(successor.token);
         commit(late);
         assertThat(visit(filter).changes).isEmpty();
+    }
+
+    private long lagMillis() {
+        ConsumerGroup group = new ConsumerGroup(
+                c.done(n1.replication().strict().read(KeySpace.CONSUMERS.row(GROUP), n1.deadlineNanos()))
+                        .group());
+        return n1.machine().clock().wallMillis() - group.committedMillis().orElseThrow();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATES", "EVENTS"})
+    void theLagGrowsUntilAMemberCommits(FeedFilter.Mode mode) {
+        ScriptedConsumer member = member("n1", new FeedFilter(mode, Bytes.EMPTY, false), ALICE);
+        putTwenty("v");
+        member.readFor(30);
+        assertThat(lagMillis()).isBetween(29_000L, 35_000L);
+        commit(member.token);
+        assertThat(lagMillis()).isLessThan(3_000);
+        member.close();
+        c.pass(60 * SECOND);
+        assertThat(lagMillis()).isBetween(60_000L, 63_000L);
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.ports.Workers;
+import io.dotkv.storage.replica.ExpirySweep;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -333,10 +334,20 @@ public final class LocalStorage implements Storage {
 
     /** The queues and refusals. Does not wait for a reader, so it also answers under overload. */
     public StorageStatistics statistics() {
+        StorageState state = assigned.state();
+        List<ExpirySweep> sweeps = state == null
+                ? List.of()
+                : state.held().stream().map(Replica::expiry).toList();
+        long nowMillis = environment.clock().wallMillis();
         return new StorageStatistics(
                 shards.stream().map(Shard::queued).toList(),
                 readers.queued(),
-                Maps.toMap(List.of(Refusal.Reason.values()), assigned::refusals));
+                Maps.toMap(List.of(Refusal.Reason.values()), assigned::refusals),
+                sweeps.stream().mapToLong(ExpirySweep::expiredRows).sum(),
+                sweeps.stream()
+                        .mapToLong(each -> each.lagMillis(nowMillis))
+                        .max()
+                        .orElse(0));
     }
 
     /** Sets who is told the number of tasks of each group commit, on the thread of its shard. */

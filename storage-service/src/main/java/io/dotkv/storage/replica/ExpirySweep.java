@@ -12,6 +12,7 @@ import io.dotkv.storage.strict.KeySpace;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +36,10 @@ public final class ExpirySweep {
     private final BlockingQueue<Key> dueGroups = new LinkedBlockingQueue<>(MOST_GROUPS);
     private long removed;
     private int spent;
+    private final LongAdder expiredRows = new LongAdder();
+
+    /** No mark is before this wall time; 0 while there are no marks. */
+    private volatile long sweptMillis;
 
     ExpirySweep(RowWriter rows, HistoryWriter history, Engine engine, EngineKeys keys) {
         this.rows = rows;
@@ -49,6 +54,17 @@ public final class ExpirySweep {
 
     ExpiryIndex index() {
         return index;
+    }
+
+    /** From how many rows of clients it has removed values. Any thread. */
+    public long expiredRows() {
+        return expiredRows.sum();
+    }
+
+    /** Upper bound of the time for which a removal has been due. Any thread. */
+    public long lagMillis(long nowMillis) {
+        long swept = sweptMillis;
+        return swept == 0 ? 0 : Math.max(0, nowMillis - swept);
     }
 
     /** Moves up to so many rows of strict keys that are due to a list. */
@@ -74,8 +90,12 @@ public final class ExpirySweep {
             // The engine has noted it, and is rebuilt at the next start.
             return 0;
         }
+        if (!index.isChanged() && marks.size() < limit) {
+            sweptMillis = index.isEmpty() ? 0 : passedMillis;
+        }
         spent = 0;
         for (ExpiryIndex.Mark mark : marks) {
+            sweptMillis = mark.millis();
             if (spent >= limit) {
                 index.putBack(mark);
                 break;
@@ -124,6 +144,7 @@ public final class ExpirySweep {
             rows.staging().change(key, row, live);
         }
         removed++;
+        expiredRows.add(key.isReserved() ? 0 : 1);
         return 0;
     }
 }

@@ -10,5 +10,12 @@ import java.util.Map;
  * @param shardQueues how many tasks wait for each shard
  * @param readQueue how many reads wait for a reader
  * @param refusals how many calls its replicas have refused since the start
+ * @param expiredRows from how many rows its present replicas have removed expired values
+ * @param expiryLagMillis for how long a removal has been due at most
  */
-public record StorageStatistics(List<Integer> shardQueues, int readQueue, Map<Refusal.Reason, Long> refusals) {}
+public record StorageStatistics(
+        List<Integer> shardQueues,
+        int readQueue,
+        Map<Refusal.Reason, Long> refusals,
+        long expiredRows,
+        long expiryLagMillis) {}

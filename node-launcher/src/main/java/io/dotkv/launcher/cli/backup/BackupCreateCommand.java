@@ -71,6 +71,7 @@ final class BackupCreateCommand extends ConsoleCommand {
                 BackupClient calls = transfer.open(progress)) {
             BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
             backup = isTar ? writer.toTar(path) : writer.toFolder(path);
+            record(calls, backup);
         } catch (CallFailed failure) {
             if (failure.verdict() != RetryDecision.REFUSED) {
                 console.say("the backup is incomplete. The same command with --resume continues it.");
@@ -86,5 +87,13 @@ final class BackupCreateCommand extends ConsoleCommand {
         }
         BackupTable.print(console, output.form(), List.of(backup));
         return ExitCode.OK;
+    }
+
+    private void record(BackupClient calls, BackupStore.Backup backup) {
+        try {
+            calls.record(backup);
+        } catch (CallFailed failure) {
+            console.say("the backup is complete, but the cluster's metrics do not know of it: " + failure.sentence());
+        }
     }
 }

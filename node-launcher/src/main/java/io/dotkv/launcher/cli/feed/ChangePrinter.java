@@ -12,11 +12,16 @@ import io.dotkv.proto.feed.v1.Change;
 import io.dotkv.proto.feed.v1.Kind;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Prints changes, one on each line. */
-record ChangePrinter(Console console, Output form, boolean isCloudEvents) {
+/**
+ * Prints changes, one on each line.
+ *
+ * @param source with it they are CloudEvents, whose sources begin with it
+ */
+record ChangePrinter(Console console, Output form, Optional<String> source) {
     void print(WatchResponse response) {
         lines(response).forEach(console.out()::println);
         tellResyncs(response);
@@ -26,8 +31,10 @@ record ChangePrinter(Console console, Output form, boolean isCloudEvents) {
     /** The line of each change. Only JSON has one for a resync. */
     Stream<String> lines(WatchResponse response) {
         Stream<Change> changes = response.getChangesList().stream();
-        if (isCloudEvents || form == Output.JSON) {
-            return changes.map(isCloudEvents ? ChangePrinter::cloudEvent : Json::lineOf);
+        if (source.isPresent()) {
+            return changes.map(change -> cloudEvent(change, source.get(), response.getClusterId()));
+        } else if (form == Output.JSON) {
+            return changes.map(Json::lineOf);
         }
         return changes.filter(change -> change.getKind() != Kind.RESYNC)
                 .map(form == Output.RAW ? ChangePrinter::key : ChangePrinter::line);
@@ -38,7 +45,7 @@ record ChangePrinter(Console console, Output form, boolean isCloudEvents) {
         long resyncs = response.getChangesList().stream()
                 .filter(change -> change.getKind() == Kind.RESYNC)
                 .count();
-        if (resyncs > 0 && !isCloudEvents && form != Output.JSON) {
+        if (resyncs > 0 && source.isEmpty() && form != Output.JSON) {
             console.say("resync of " + DisplayText.count(resyncs, "partition", "partitions")
                     + ": earlier changes are not delivered, and what is kept follows.");
         }
@@ -70,14 +77,20 @@ record ChangePrinter(Console console, Output form, boolean isCloudEvents) {
 
     /**
      * The JSON format of CloudEvents 1.0. Receivers drop repeated ids, so only events of the history have their own.
+     * Dots repeat in other clusters, also in one that was restored from a backup.
+     *
+     * @param cluster empty if the node does not tell it
      */
-    private static String cloudEvent(Change change) {
+    private static String cloudEvent(Change change, String source, String cluster) {
+        String id = cluster.isEmpty() ? change.getId() : cluster + "/" + change.getId();
         JsonObject event = new JsonObject();
         event.addProperty("specversion", "1.0");
-        event.addProperty(
-                "id", change.hasTime() ? change.getId() : UUID.randomUUID().toString());
-        event.addProperty("source", "/dotkv/partitions/" + change.getPartition());
+        event.addProperty("id", change.hasTime() ? id : UUID.randomUUID().toString());
+        event.addProperty("source", source + "/partitions/" + change.getPartition());
         event.addProperty("type", "io.dotkv." + kind(change));
+        if (!cluster.isEmpty()) {
+            event.addProperty("dotkvcluster", cluster);
+        }
         if (change.hasKey()) {
             event.addProperty("subject", change.getKey());
         }

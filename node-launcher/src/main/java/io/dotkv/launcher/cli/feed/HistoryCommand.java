@@ -20,6 +20,7 @@ import io.dotkv.proto.feed.v1.Mode;
 import io.dotkv.proto.feed.v1.ReadAtRequest;
 import io.dotkv.proto.feed.v1.ReadAtResponse;
 import io.dotkv.proto.feed.v1.WatchRequest;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,7 +66,7 @@ public final class HistoryCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        ChangePrinter printer = new ChangePrinter(console, output.form(), false);
+        ChangePrinter printer = new ChangePrinter(console, output.form(), Optional.empty());
         try (Client client = options.open()) {
             if (at != null) {
                 return show(client.read(

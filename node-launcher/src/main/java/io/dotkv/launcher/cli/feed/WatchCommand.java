@@ -21,11 +21,13 @@ import io.dotkv.proto.feed.v1.Mode;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,6 +101,12 @@ public final class WatchCommand extends ConsoleCommand {
     @Option(names = "--cloudevents", description = "Print CloudEvents in JSON, one on each line.")
     private boolean cloudEvents;
 
+    @Option(
+            names = "--source",
+            paramLabel = "URI",
+            description = "With --cloudevents: what the source of each event begins with. Default: /dotkv.")
+    private @Nullable URI source;
+
     @Mixin
     private KeyForm writing = new KeyForm();
 
@@ -119,11 +127,14 @@ public final class WatchCommand extends ConsoleCommand {
         refuse(key != null && !prefix.isEmpty(), "give either KEY or --prefix TEXT");
         refuse(group != null && position != null, "give either --group or --position");
         refuse(exec != null && exec.isBlank(), "--exec needs a command");
+        refuse(source != null && !cloudEvents, "--source needs --cloudevents");
         refuse(deleteGroup && group == null, "--delete-group needs --group NAME");
         refuse(
                 options.timeout().toSeconds() < 5,
                 "--timeout is at least 5s for a watch, whose heartbeats can take so long");
-        ChangePrinter printer = new ChangePrinter(console, output.form(), cloudEvents);
+        String origin = source == null ? "/dotkv" : source.toASCIIString();
+        ChangePrinter printer =
+                new ChangePrinter(console, output.form(), cloudEvents ? Optional.of(origin) : Optional.empty());
         try (Client client = options.open()) {
             if (deleteGroup) {
                 client.repeat(

@@ -10,6 +10,8 @@ import io.dotkv.proto.backup.v1.DescribeSourceRequest;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
 import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
+import io.dotkv.proto.backup.v1.RecordBackupRequest;
+import io.dotkv.proto.backup.v1.RecordBackupResponse;
 import io.dotkv.proto.backup.v1.RestoreRowsRequest;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.replication.Failure;
@@ -18,6 +20,8 @@ import io.dotkv.replication.backup.SnapshotReader;
 import io.dotkv.replication.feed.AnswerSpace;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.grpc.stream.AnswerStream;
 import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.paxos.Result;
@@ -97,6 +101,19 @@ public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImpl
                     }
                     stream.space().release();
                 });
+    }
+
+    @Override
+    public void recordBackup(RecordBackupRequest request, StreamObserver<RecordBackupResponse> out) {
+        Rpcs.read(
+                out,
+                () -> {
+                    RequestCheck check = new RequestCheck("The record of the backup");
+                    long startedMillis = TimeCodec.millis("started", request.getStarted(), check);
+                    check.passed();
+                    return backups.record(request.getClusterId(), startedMillis, deadlineNanos());
+                },
+                isNewest -> RecordBackupResponse.getDefaultInstance());
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class FeedGrpcService extends FeedServiceGrpc.FeedServiceImplBase {
                 case Result.Done<Feed>(Feed feed) ->
                     new WatchSession(
                                     feed,
-                                    batch -> codec.encode(batch, clock.wallMillis()),
+                                    batch -> codec.encode(batch, feeds.clusterId(), clock.wallMillis()),
                                     request.getUntilCaughtUp(),
                                     stream)
                             .begin();

@@ -78,7 +78,7 @@ record WatchCodec(Watch watch, long sinceMillis) {
                 mode, request.getStrict() ? KeySpace.KEYS.prefix().concat(KeySpace.groupOf(prefix)) : prefix, isExact);
     }
 
-    WatchResponse encode(FeedBatch batch, long wallMillis) throws FailureException {
+    WatchResponse encode(FeedBatch batch, String clusterId, long wallMillis) throws FailureException {
         WatchResponse.Builder response = WatchResponse.newBuilder()
                 .setToken(batch.token().orElse(""))
                 .setCaughtUp(batch.isCaughtUp())
@@ -102,7 +102,8 @@ record WatchCodec(Watch watch, long sinceMillis) {
                 }
             }
         }
-        return response.build();
+        return response.setClusterId(response.getChangesCount() > 0 ? clusterId : "")
+                .build();
     }
 
     private static Change.Builder encode(KeyChange change, @Nullable Group group, long wallMillis)
