@@ -66,6 +66,11 @@ public final class BackupClient implements AutoCloseable {
         this.watcher = watcher;
     }
 
+    /** For other calls to the same endpoints. */
+    public Client client() {
+        return client;
+    }
+
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws CallFailed, IOException {
         return retry((calls, endpoint, failures) -> calls.readAt(endpoint, method, request));
     }

@@ -47,6 +47,7 @@ public final class BackupStore {
             return new Backup(
                     number,
                     manifest.toBuilder()
+                            .clearPolicy()
                             .clearPartitions()
                             .addPartitions(PartitionManifest.newBuilder()
                                     .setRows(sum(PartitionManifest::getRows))

@@ -14,11 +14,16 @@ import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.DescribeSourceRequest;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.backup.v1.PartitionManifest;
+import io.dotkv.proto.security.v1.ExportPolicyRequest;
+import io.dotkv.proto.security.v1.Policy;
+import io.dotkv.proto.security.v1.SecurityServiceGrpc;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -106,11 +111,26 @@ public final class BackupWriter {
         SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
         manifest.addAllPartitions(calls.forEach(
                 source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
+        policy().ifPresent(manifest::setPolicy);
         String json = json(manifest.setFinished(Timestamps.now()));
         PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
         PendingFile.write(folder.resolve(BackupStore.MANIFEST), json);
         delete(folder.resolve(PROGRESS));
         return new BackupStore.Backup(number, manifest.build());
+    }
+
+    /** Empty if no endpoint offers it. */
+    private Optional<Policy> policy() throws CallFailed, IOException {
+        try {
+            return Optional.of(
+                    calls.call(SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())
+                            .getPolicy());
+        } catch (CallFailed failure) {
+            if (failure.code() != Status.Code.UNIMPLEMENTED) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
     }
 
     private BackupManifest.Builder begin(BackupStore store, int number, Path folder, DescribeSourceResponse source)

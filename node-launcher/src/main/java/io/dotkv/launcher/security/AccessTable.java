@@ -222,7 +222,7 @@ final class AccessTable {
         allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(ANYONE, SecurityServiceGrpc.getJoinMethod());
         allow(USER, SecurityServiceGrpc.getWhoAmIMethod());
-        allow(OPERATE, SecurityServiceGrpc.getGetStatusMethod());
+        allow(OPERATE, SecurityServiceGrpc.getGetStatusMethod(), SecurityServiceGrpc.getExportPolicyMethod());
         allow(ADMIN, SecurityServiceGrpc.getGetPolicyMethod(), SecurityServiceGrpc.getUpdatePolicyMethod());
     }
 

@@ -20,6 +20,8 @@ import io.dotkv.launcher.tls.CertificateAuthority;
 import io.dotkv.launcher.tls.CertificateChain;
 import io.dotkv.launcher.tls.CertificateName;
 import io.dotkv.launcher.tls.NodeCertificates;
+import io.dotkv.proto.security.v1.ExportPolicyRequest;
+import io.dotkv.proto.security.v1.ExportPolicyResponse;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
 import io.dotkv.proto.security.v1.GetPolicyResponse;
 import io.dotkv.proto.security.v1.GetStatusRequest;
@@ -104,6 +106,15 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
                     policy.getTokensBuilderList().forEach(token -> token.setSha256(Secrets.id(token.getSha256())));
                     return GetPolicyResponse.newBuilder().setPolicy(policy).build();
                 }));
+    }
+
+    @Override
+    public void exportPolicy(ExportPolicyRequest request, StreamObserver<ExportPolicyResponse> out) {
+        answer(
+                out,
+                () -> CompletableFuture.completedFuture(ExportPolicyResponse.newBuilder()
+                        .setPolicy(register.current().message().toBuilder().clearTokens())
+                        .build()));
     }
 
     @Override

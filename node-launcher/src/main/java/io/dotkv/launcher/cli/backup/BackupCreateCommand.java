@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Backs up a running cluster: all keys, strict keys and sequences.",
-            "Each partition is a snapshot of one replica, with every write that was acknowledged at quorum before the start. Users, roles and the history of keys are not included.",
+            "Backs up a running cluster: all keys, strict keys, sequences, users and roles.",
+            "Each partition is a snapshot of one replica, with every write that was acknowledged at quorum before the start. Tokens and the history of keys are not included.",
             "--output raw prints the number of the backup."
         },
         exitCodeList = {
@@ -84,6 +84,9 @@ final class BackupCreateCommand extends ConsoleCommand {
                     "the backup in " + path + " is incomplete: " + failure.getMessage() + FileErrors.behind(failure)
                             + ". The same command with --resume continues it.",
                     failure);
+        }
+        if (!backup.manifest().hasPolicy()) {
+            console.say("the backup has no users and roles: only upgraded nodes export them.");
         }
         BackupTable.print(console, output.form(), List.of(backup));
         return ExitCode.OK;

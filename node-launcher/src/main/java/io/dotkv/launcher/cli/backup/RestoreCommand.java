@@ -2,6 +2,7 @@ package io.dotkv.launcher.cli.backup;
 
 import io.dotkv.launcher.backup.BackupChain;
 import io.dotkv.launcher.backup.BackupClient;
+import io.dotkv.launcher.backup.BackupException;
 import io.dotkv.launcher.backup.BackupRestorer;
 import io.dotkv.launcher.cli.format.Console;
 import io.dotkv.launcher.cli.format.ConsoleCommand;
@@ -12,14 +13,18 @@ import io.dotkv.launcher.cli.format.Table;
 import io.dotkv.launcher.cli.format.UsageException;
 import io.dotkv.launcher.cli.option.OutputOption;
 import io.dotkv.launcher.cli.option.PrefixOption;
+import io.dotkv.launcher.cli.security.UserRestore;
 import io.dotkv.launcher.client.CallFailed;
+import io.dotkv.launcher.client.Client;
 import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.RestoreMode;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.proto.backup.v1.RestoreSpec;
+import io.dotkv.proto.security.v1.Policy;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,6 +88,12 @@ public final class RestoreCommand extends ConsoleCommand {
                     "In another cluster, sequences skip so many numbers. Choose more than one can have given out since the backup. Default: ${DEFAULT-VALUE}.")
     private long sequenceGap = 1_000_000;
 
+    @Option(
+            names = "--users",
+            description =
+                    "After the keys, add the users that the cluster lacks, with their roles and limits, and the revocations of certificates. Tokens are not restored.")
+    private boolean withUsers;
+
     @Mixin
     private OutputOption output = new OutputOption();
 
@@ -98,9 +109,17 @@ public final class RestoreCommand extends ConsoleCommand {
         UsageException.refuse(sequenceGap < 0, "--sequence-gap is 0 or more, not " + sequenceGap);
         BackupChain chain = BackupChain.of(selected.open(console), selected.number());
         BackupManifest manifest = chain.newest().manifest();
+        if (withUsers && !manifest.hasPolicy()) {
+            throw new BackupException(
+                    "backup " + chain.newest().number() + " has no users and roles. Restore it without --users.");
+        }
         RestoreRowsResponse total;
+        int users;
         try (BackupProgress progress = new BackupProgress(console);
                 BackupClient calls = transfer.open(progress)) {
+            if (withUsers) {
+                var _ = UserRestore.plan(calls.client(), manifest.getPolicy());
+            }
             BackupRestorer restorer = new BackupRestorer(calls, chain, spec(manifest));
             String clusterId = restorer.begin();
             console.say("restoring backup " + chain.newest().number() + " of " + DisplayText.time(manifest.getStarted())
@@ -110,6 +129,7 @@ public final class RestoreCommand extends ConsoleCommand {
             }
             try {
                 total = restorer.restore(clusterId);
+                users = withUsers ? restoreUsers(calls.client(), manifest.getPolicy()) : 0;
             } catch (CallFailed failure) {
                 throw failure.afterOtherWrites(
                         failure.verdict() == RetryDecision.REFUSED
@@ -117,8 +137,19 @@ public final class RestoreCommand extends ConsoleCommand {
                                 : "The restore is incomplete. The same command continues it.");
             }
         }
-        print(total);
+        print(total, users);
         return ExitCode.OK;
+    }
+
+    /** Returns how many were added. The policy can have changed while the keys were restored. */
+    private int restoreUsers(Client client, Policy saved) throws CallFailed, BackupException {
+        UserRestore plan = UserRestore.plan(client, saved);
+        plan.apply(client);
+        if (!plan.kept().isEmpty()) {
+            console.say("these users have other roles or limits than in the backup, and keep them: "
+                    + DisplayText.line(String.join(", ", plan.kept())));
+        }
+        return plan.missing().size();
     }
 
     private RestoreSpec spec(BackupManifest manifest) {
@@ -136,16 +167,19 @@ public final class RestoreCommand extends ConsoleCommand {
         console.say("sequences skip " + BackupTable.number(sequenceGap)
                 + " numbers (--sequence-gap). One that gave out more after the backup repeats numbers.");
         console.say("fencing tokens of locks continue above the old ones. Versions of strict keys begin again.");
-        console.say("users, roles, leases, locks, consumer groups and the history are not restored.");
+        console.say("tokens, leases, locks, consumer groups and the history are not restored."
+                + (withUsers ? "" : " Users and roles need --users."));
     }
 
-    private void print(RestoreRowsResponse total) {
+    private void print(RestoreRowsResponse total, int users) {
         switch (output.form()) {
             case RAW -> console.out().println(total.getWritten());
-            case JSON ->
-                console.out()
-                        .println(Json.of(
-                                Json.fields(total, "written equal kept expired doneBefore sequences sessions")));
+            case JSON -> {
+                Map<String, Object> fields =
+                        Json.fields(total, "written equal kept expired doneBefore sequences sessions");
+                fields.put("users", users);
+                console.out().println(Json.of(fields));
+            }
             case TABLE -> {
                 Table table = new Table().row("written", BackupTable.number(total.getWritten()));
                 row(table, "equal", total.getEqual(), "were there already");
@@ -154,6 +188,7 @@ public final class RestoreCommand extends ConsoleCommand {
                 row(table, "done before", total.getDoneBefore(), "were skipped; --mode missing looks at them again");
                 row(table, "sequences", total.getSequences(), "were raised");
                 row(table, "sessions", total.getSessions(), "leases, locks and consumer groups were skipped");
+                row(table, "users", users, "were added; create new tokens for them");
                 table.printTo(console.out());
             }
         }
