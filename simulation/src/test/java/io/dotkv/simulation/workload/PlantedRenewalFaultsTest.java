@@ -1,5 +1,7 @@
 package io.dotkv.simulation.workload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.simulation.Run;
 import io.dotkv.simulation.RunOptions;
@@ -30,5 +32,13 @@ class PlantedRenewalFaultsTest {
     @Test
     void replicasThatIgnoreRenewalsAreFound() {
         assertFound("renewals are ignored", WorkloadFaults::renewalsAreIgnored);
+    }
+
+    @Test
+    void withoutAPlantedFaultNothingIsFound() {
+        RunOptions options = RunOptions.defaults().withNodes(3).with(RunOptions.Workload.FEEDS);
+        for (int seed = 1; seed <= 3; seed++) {
+            assertThat(Run.of(seed, options).violations()).as("seed %d", seed).isEmpty();
+        }
     }
 }
