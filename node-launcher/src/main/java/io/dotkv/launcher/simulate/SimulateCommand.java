@@ -120,7 +120,8 @@ public final class SimulateCommand extends ConsoleCommand {
                 run(known.seed(), known.options(), tally);
             }
             long first = System.nanoTime() >>> 1;
-            for (long next = first; tally.seconds() < seconds; next++) {
+            double end = tally.seconds() + seconds;
+            for (long next = first; tally.seconds() < end; next++) {
                 run(next, options(), tally);
             }
             if (interruption.begun()) {
