@@ -160,6 +160,9 @@ public final class LockCommand extends ConsoleCommand {
     }
 
     static String heldBy(LockResponse response) {
+        if (response.getHoldersCount() == 0) {
+            return "others wait for the lock";
+        }
         return response.getHoldersList().stream()
                 .map(holder -> holder.getValue().isEmpty()
                         ? "lease " + holder.getLease()
