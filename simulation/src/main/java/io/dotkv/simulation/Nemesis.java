@@ -100,11 +100,9 @@ final class Nemesis {
         world.trace().event(one.id().name(), "has the address " + one.host().address() + " of " + other.host());
     }
 
-    /** Not while a node looks for its cluster: one without data joins whichever answers at a seed. */
+    /** Not while a node looks for its cluster: it has no id to tell two apart by, and joins whichever answers. */
     private void letStrangerIn(SimulatedNode node) {
-        boolean allHaveJoined = world.nodes().stream()
-                .filter(SimulatedNode::isUp)
-                .allMatch(each -> each.view().flatMap(ClusterView::agreement).isPresent());
+        boolean allHaveJoined = world.nodes().stream().noneMatch(SimulatedNode::looksForItsCluster);
         if (stranger != null && stranger.hasData() && allHaveJoined) {
             swapAddresses(node, stranger.node());
         }
@@ -238,6 +236,10 @@ final class Nemesis {
     }
 
     private void putBackOldDisk(SimulatedNode node) {
+        if (stranger != null && node.looksForItsCluster()) {
+            // A copy from now would look for its cluster at addresses that the stranger may have by then.
+            return;
+        }
         SimulatedDisk.Copy copy = copies.remove(node.id().name());
         if (copy == null) {
             copies.put(node.id().name(), node.disk().copy());

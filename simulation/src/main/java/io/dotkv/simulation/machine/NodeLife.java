@@ -96,6 +96,7 @@ final class NodeLife {
     void begin() {
         var _ = seen.watch(changed -> {
             view = changed;
+            node.showed(changed);
             changed.member(node.id()).ifPresent(self -> node.isInstance(self.instance()));
             context.viewed(node, changed);
         });

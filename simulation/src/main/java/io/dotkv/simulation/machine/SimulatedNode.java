@@ -39,6 +39,7 @@ public final class SimulatedNode {
     private boolean stopping;
     private boolean withheld;
     private String instance = "";
+    private boolean hadNoCluster;
 
     public SimulatedNode(
             NodeId id, SimulationContext context, SimulatedDisk disk, SimulatedClock clock, RandomSource random) {
@@ -106,6 +107,18 @@ public final class SimulatedNode {
     /** Its data is of this instance now. */
     void isInstance(String seen) {
         instance = seen;
+    }
+
+    /** It has shown this view. */
+    void showed(ClusterView view) {
+        hadNoCluster = view.agreement().isEmpty();
+    }
+
+    /** Whether it runs without knowing its cluster, or was ended before it knew. */
+    public boolean looksForItsCluster() {
+        return life == null
+                ? hadNoCluster
+                : view().flatMap(ClusterView::agreement).isEmpty();
     }
 
     /** Its storage issues dots as this actor from now on. */
