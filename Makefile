@@ -26,11 +26,12 @@ QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 PARALLEL := -T 1C
 BUF := npx --yes @bufbuild/buf@1.75.0
 
+MODULES := $(filter-out system-tests,$(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml))
 HOME_OF_PROGRAM := node-launcher/target/dotkv
 DISTRIBUTION := $(HOME_OF_PROGRAM)/lib/dotkv.jar
 SBOM := $(HOME_OF_PROGRAM)/sbom.cdx.json
 # With the folders, whose time changes when a file is deleted.
-SOURCES := $(shell find */src/main) $(wildcard pom.xml */pom.xml)
+SOURCES := $(shell find $(MODULES:%=%/src/main)) pom.xml $(MODULES:%=%/pom.xml)
 
 .PHONY: build
 build: jdk ## build the distribution into node-launcher/target/dotkv, and nothing else
@@ -52,7 +53,6 @@ $(SBOM): $(SOURCES)
 
 # Tests are unit and law tests unless they have a tag.
 SLOW := integration | acceptance | simulation
-MODULES := $(filter-out system-tests,$(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml))
 
 .PHONY: check
 check: jdk ## compile, and run the unit and law tests of the modules that changed since their last check
@@ -172,4 +172,4 @@ image: jdk $(SBOM) ## build the container image dotkv:latest
 
 .PHONY: clean
 clean: ## delete everything that was built
-	rm -rf target */target
+	rm -rf target system-tests/target $(MODULES:%=%/target)

@@ -16,15 +16,22 @@
     </license>
   </licenses>
 
-  <!-- Ground floor first: a module depends only on modules further up in this list. -->
+  <!-- A module depends only on modules further up in this list. -->
   <modules>
-    <module>kernel</module>
+    <module>foundation/kernel</module>
     <module>proto</module>
-    <module>wire</module>
+    <module>foundation/wire</module>
+    <module>foundation/tls</module>
     <module>storage-service</module>
     <module>gossip-service</module>
     <module>cluster-service</module>
     <module>replication-service</module>
+    <module>clients/java</module>
+    <module>tools/cli</module>
+    <module>tools/bench</module>
+    <module>node/server</module>
+    <module>node/security</module>
+    <module>node/telemetry</module>
     <module>simulation</module>
     <module>node-launcher</module>
     <module>system-tests</module>
@@ -154,6 +161,41 @@
       <dependency>
         <groupId>io.dotkv</groupId>
         <artifactId>simulation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>tls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>telemetry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <!-- gRPC pulls the android flavour otherwise. -->

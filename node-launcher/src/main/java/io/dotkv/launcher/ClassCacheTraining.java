@@ -1,7 +1,7 @@
 package io.dotkv.launcher;
 
-import io.dotkv.launcher.cli.format.Console;
-import io.dotkv.launcher.client.Channels;
+import io.dotkv.cli.format.Console;
+import io.dotkv.client.Channels;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;

@@ -19,39 +19,44 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.FileWriter;
-import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keeps the house standing: which floor may know which, and what the cores may not call. */
+/** Which module may know which, and what the cores may not call. A rule that matches no class fails. */
 class ArchitectureTest {
-    /**
-     * The shells: everything that holds a thread, a clock, a file or a socket. A package not listed here is a core, and
-     * gets time, randomness and effects from outside. Adapters ({@code ..grpc..}) and the launcher are shells too.
-     */
-    private static final String[] SHELLS = {
-        "io.dotkv..system..",
-        "io.dotkv.storage.identity..",
-        "io.dotkv.storage.rocksdb..",
+    /** What may know gRPC and its messages. */
+    private static final String[] ADAPTERS = {
         "io.dotkv..grpc..",
-        "io.dotkv.launcher..",
         "io.dotkv.proto..",
         "io.dotkv.wire..",
+        "io.dotkv.tls..",
+        "io.dotkv.client..",
+        "io.dotkv.cli..",
+        "io.dotkv.bench..",
+        "io.dotkv.server..",
+        "io.dotkv.security..",
+        "io.dotkv.telemetry..",
+        "io.dotkv.launcher..",
     };
+
+    /**
+     * The shells: everything that holds a thread, a clock, a file or a socket. A package not listed here is a core, and
+     * gets time, randomness and effects from outside.
+     */
+    private static final String[] SHELLS = Stream.concat(
+                    Stream.of(ADAPTERS),
+                    Stream.of("io.dotkv..system..", "io.dotkv.storage.identity..", "io.dotkv.storage.rocksdb.."))
+            .toArray(String[]::new);
 
     private static final JavaClasses EVERYTHING = MainCode.ALL;
 
@@ -71,7 +76,7 @@ class ArchitectureTest {
     private static final Set<String> ITERATES =
             Set.of("entrySet", "forEach", "iterator", "keySet", "stream", "toArray", "values");
 
-    static Stream<Arguments> floors() {
+    static Stream<Arguments> modules() {
         return Stream.of(
                 Arguments.of("kernel", List.of()),
                 Arguments.of("wire", List.of("kernel")),
@@ -84,45 +89,28 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @MethodSource("floors")
-    void arrowsPointDownOnly(String floor, List<String> below) {
-        String[] known = Stream.concat(Stream.of(floor), below.stream())
+    @MethodSource("modules")
+    void arrowsPointDownOnly(String module, List<String> below) {
+        String[] known = Stream.concat(Stream.of(module), below.stream())
                 .map(name -> "io.dotkv." + name + "..")
                 .toArray(String[]::new);
         check(classes()
                 .that()
-                .resideInAPackage("io.dotkv." + floor + "..")
+                .resideInAPackage("io.dotkv." + module + "..")
                 .should()
                 .onlyDependOnClassesThat(not(resideInAPackage("io.dotkv..")).or(resideInAnyPackage(known)))
-                .because("a module knows only the floors below it: " + below));
+                .because("a module knows only the modules below it: " + below));
     }
 
     @Test
     void onlyAdaptersAndTheLauncherKnowGrpcAndMessages() {
         check(noClasses()
                 .that()
-                .resideOutsideOfPackages("..grpc..", "io.dotkv.launcher..", "io.dotkv.proto..", "io.dotkv.wire..")
+                .resideOutsideOfPackages(ADAPTERS)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "com.google.protobuf..", "io.dotkv.proto..")
                 .because("messages never travel inward"));
-    }
-
-    /**
-     * What the command line can do, any client can do: it speaks to nodes through gRPC. The sources are read, because
-     * the compiler leaves no trace of a constant's class.
-     */
-    @ParameterizedTest
-    @ValueSource(strings = {"cli", "client", "bench", "demo", "transfer"})
-    void theCommandLineTakesFromTheLayersOnlyLimitsAndTheFormatsOfKeysAndRows(String part) throws IOException {
-        Pattern ofLayer = Pattern.compile("io\\.dotkv\\.(?:storage|gossip|cluster|replication)\\.[a-z.]*([A-Z]\\w*)");
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/dotkv/launcher", part))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                assertThat(ofLayer.matcher(Files.readString(file)).results().map(type -> type.group(1)))
-                        .as("types of layers in %s", file)
-                        .isSubsetOf("Formation", "MoveSettings", "ContentCodec", "KeySpace");
-            }
-        }
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.launcher.tls.PemFiles;
+import io.dotkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

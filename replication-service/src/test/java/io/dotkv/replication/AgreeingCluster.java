@@ -1,16 +1,16 @@
 package io.dotkv.replication;
 
-import io.dotkv.cluster.Addresses;
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.NotAgreedException;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.layout.Formation;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Subscription;

@@ -3,8 +3,8 @@ package io.dotkv.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.replication.ports.ReplicationSettings;
-import io.dotkv.replication.ports.ScrubSettings;
+import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.ScrubSettings;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;

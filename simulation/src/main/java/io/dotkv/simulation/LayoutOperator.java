@@ -1,8 +1,8 @@
 package io.dotkv.simulation;
 
 import io.dotkv.cluster.admin.ClusterAdmin;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.simulation.machine.SimulatedNode;

@@ -1,8 +1,8 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.NotAgreedException;
-import io.dotkv.cluster.register.state.StateChange.Refusal;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.state.StateChange.Refusal;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.simulation.machine.NodeProcess;

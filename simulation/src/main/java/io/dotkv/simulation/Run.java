@@ -11,7 +11,7 @@ import io.dotkv.simulation.workload.ClientPorts;
 import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
 import io.dotkv.simulation.workload.StrictClients;
-import io.dotkv.storage.feed.FeedFilter;
+import io.dotkv.storage.api.feed.FeedFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,13 +2,13 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.Consistency;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.TraceText;
-import io.dotkv.storage.Mutation;
+import io.dotkv.storage.api.Mutation;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

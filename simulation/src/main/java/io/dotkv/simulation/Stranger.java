@@ -1,7 +1,7 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -9,8 +9,8 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.replication.Consistency;
-import io.dotkv.replication.Operation;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -20,8 +20,8 @@ import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.machine.SimulatedNetwork;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.machine.SimulationContext;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.StampedWrite;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
 import java.util.Optional;
 

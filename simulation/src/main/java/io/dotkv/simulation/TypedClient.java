@@ -8,11 +8,11 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
-import io.dotkv.replication.Consistency;
-import io.dotkv.replication.ContentResult;
-import io.dotkv.replication.Operation;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.simulation.history.TraceText;
-import io.dotkv.storage.Mutation;
+import io.dotkv.storage.api.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.register.state.AcceptorReplacement;
-import io.dotkv.replication.ReplicationStatus;
+import io.dotkv.cluster.api.state.AcceptorReplacement;
+import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.invariant.Invariant;

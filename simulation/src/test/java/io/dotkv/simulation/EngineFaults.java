@@ -2,8 +2,8 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.ForwardingEngine;
 import java.util.function.UnaryOperator;
 
 /** What can be planted in an engine. */

@@ -2,8 +2,8 @@ package io.dotkv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.replication.Consistency;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.WriteResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

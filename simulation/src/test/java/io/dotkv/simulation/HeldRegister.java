@@ -1,15 +1,15 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.NotAgreedException;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.register.state.LayoutChange;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.state.LayoutChange;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.Storage;
+import io.dotkv.storage.api.Storage;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.dotkv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.register.format.RegisterFormat;
-import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.SimulatedCluster.Setup;

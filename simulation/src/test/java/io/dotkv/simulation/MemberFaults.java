@@ -1,11 +1,11 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.ClusterTransport;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterTransport;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Subscription;

@@ -28,7 +28,7 @@ import io.dotkv.simulation.invariant.member.NodesAreReady;
 import io.dotkv.simulation.invariant.member.OneCluster;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
-import io.dotkv.storage.Storage;
+import io.dotkv.storage.api.Storage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

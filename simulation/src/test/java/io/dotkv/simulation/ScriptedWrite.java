@@ -2,11 +2,11 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.ClientWrite.Ending;
-import io.dotkv.storage.Mutation;
+import io.dotkv.storage.api.Mutation;
 import java.util.Optional;
 
 /** All tries of a write in a script, which the invariants count as one. */

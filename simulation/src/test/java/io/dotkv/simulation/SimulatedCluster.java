@@ -2,18 +2,18 @@ package io.dotkv.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.layout.Layout;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.paxos.Result;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;

@@ -1,8 +1,8 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Subscription;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
 package io.dotkv.simulation;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorAnswer;
-import io.dotkv.cluster.register.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

@@ -1,12 +1,11 @@
 package io.dotkv.acceptance;
 
-import static io.dotkv.launcher.metrics.DocumentedMetric.matches;
+import static io.dotkv.telemetry.metrics.DocumentedMetric.matches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.dotkv.launcher.Run;
-import io.dotkv.launcher.metrics.DocumentedMetric;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.ReadAtRequest;
 import io.dotkv.proto.replication.v1.Consistency;
@@ -17,6 +16,7 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
+import io.dotkv.telemetry.metrics.DocumentedMetric;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;

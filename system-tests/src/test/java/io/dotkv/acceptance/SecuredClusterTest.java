@@ -2,12 +2,12 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.client.Credentials;
+import io.dotkv.client.Endpoint;
+import io.dotkv.client.RetryDecision;
 import io.dotkv.launcher.Run;
-import io.dotkv.launcher.client.CallFailed;
-import io.dotkv.launcher.client.Client;
-import io.dotkv.launcher.client.Credentials;
-import io.dotkv.launcher.client.Endpoint;
-import io.dotkv.launcher.client.RetryDecision;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.client.Channels;
+import io.dotkv.client.Credentials;
+import io.dotkv.client.Endpoint;
 import io.dotkv.launcher.Run;
-import io.dotkv.launcher.client.Channels;
-import io.dotkv.launcher.client.Credentials;
-import io.dotkv.launcher.client.Endpoint;
-import io.dotkv.launcher.tls.CertificateName;
-import io.dotkv.launcher.tls.TlsFiles;
+import io.dotkv.tls.CertificateName;
+import io.dotkv.tls.TlsFiles;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Path;

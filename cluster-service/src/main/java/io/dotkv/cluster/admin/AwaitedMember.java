@@ -1,11 +1,11 @@
 package io.dotkv.cluster.admin;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.layout.Layout;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.layout.Placement.Phase;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Placement.Phase;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;

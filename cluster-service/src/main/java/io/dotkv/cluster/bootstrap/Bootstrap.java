@@ -1,13 +1,13 @@
 package io.dotkv.cluster.bootstrap;
 
-import io.dotkv.cluster.ClusterPeer.FormAnswer;
-import io.dotkv.cluster.ClusterPeer.FormStep;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.PeerRefusedException;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.ClusterPeer.FormAnswer;
+import io.dotkv.cluster.api.ClusterPeer.FormStep;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.PeerRefusedException;
+import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.membership.MemberTable;
+import io.dotkv.cluster.membership.Now;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.dotkv.cluster.bootstrap;
 
-import io.dotkv.cluster.ClusterPeer.FormStep;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.ClusterPeer.FormStep;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Formation;
 
 /**
  * The effects of {@link Bootstrap}, in order. They follow after its {@linkplain Bootstrap#promises promises} and

@@ -1,10 +1,10 @@
 package io.dotkv.cluster.bootstrap;
 
-import io.dotkv.cluster.ClusterPeer.FormAnswer;
-import io.dotkv.cluster.ClusterPeer.FormStep;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.ClusterPeer.FormAnswer;
+import io.dotkv.cluster.api.ClusterPeer.FormStep;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.membership.Now;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import java.util.HexFormat;

@@ -1,9 +1,9 @@
 package io.dotkv.cluster.bootstrap;
 
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.membership.MemberTable;
+import io.dotkv.cluster.membership.Now;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

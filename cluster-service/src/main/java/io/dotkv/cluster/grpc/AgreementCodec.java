@@ -1,12 +1,12 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Cluster.AgreedBoot;
-import io.dotkv.cluster.Cluster.BootRequest;
-import io.dotkv.cluster.Cluster.Departed;
-import io.dotkv.cluster.ClusterPeer.Decided;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.state.StateChange.Refusal;
+import io.dotkv.cluster.api.Cluster.AgreedBoot;
+import io.dotkv.cluster.api.Cluster.BootRequest;
+import io.dotkv.cluster.api.Cluster.Departed;
+import io.dotkv.cluster.api.ClusterPeer.Decided;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.state.StateChange.Refusal;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.BootResponse;
 import io.dotkv.proto.cluster.v1.GetAgreedResponse;

@@ -1,14 +1,14 @@
 package io.dotkv.cluster.grpc;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cluster.ClusterPeer.FormAnswer;
-import io.dotkv.cluster.ClusterPeer.FormStep;
-import io.dotkv.cluster.ClusterPeer.IndirectProbe;
-import io.dotkv.cluster.ClusterPeer.Knowledge;
-import io.dotkv.cluster.ClusterPeer.Probe;
-import io.dotkv.cluster.ClusterPeer.ProbeAnswer;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.ClusterPeer.FormAnswer;
+import io.dotkv.cluster.api.ClusterPeer.FormStep;
+import io.dotkv.cluster.api.ClusterPeer.IndirectProbe;
+import io.dotkv.cluster.api.ClusterPeer.Knowledge;
+import io.dotkv.cluster.api.ClusterPeer.Probe;
+import io.dotkv.cluster.api.ClusterPeer.ProbeAnswer;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.ExchangeStateRequest;

@@ -1,9 +1,9 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.admin.ClusterAdmin;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.AskAcceptorRequest;

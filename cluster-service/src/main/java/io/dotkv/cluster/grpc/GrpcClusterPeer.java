@@ -1,10 +1,10 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorAnswer;
-import io.dotkv.cluster.register.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc.ClusterServiceStub;
 import io.dotkv.proto.cluster.v1.GetAgreedRequest;

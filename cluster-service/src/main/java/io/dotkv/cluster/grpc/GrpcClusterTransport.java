@@ -1,8 +1,8 @@
 package io.dotkv.cluster.grpc;
 
 import com.google.common.net.InetAddresses;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.ClusterTransport;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.wire.ConnectBackoff;
 import io.grpc.Channel;

@@ -1,7 +1,7 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.register.state.LayoutChange;
-import io.dotkv.cluster.register.state.MoveSettings;
+import io.dotkv.cluster.api.state.LayoutChange;
+import io.dotkv.cluster.api.state.MoveSettings;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.cluster.v1.ProposeRequest;
 import io.dotkv.proto.cluster.v1.ProposeRequest.MovePartitions;

@@ -1,14 +1,14 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.ClusterView;
 import io.dotkv.cluster.admin.AwaitedMember;
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.PlannedMoves;
-import io.dotkv.cluster.layout.Formation;
-import io.dotkv.cluster.layout.Layout;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.register.state.DepartedMember;
-import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.state.DepartedMember;
+import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.cluster.v1.AwaitedReason;

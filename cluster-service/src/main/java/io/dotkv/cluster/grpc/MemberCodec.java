@@ -1,9 +1,9 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Addresses;
-import io.dotkv.cluster.ClusterPeer.Knowledge;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.ClusterPeer.Knowledge;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.MemberRecord;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.layout.Placement;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.Placement;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

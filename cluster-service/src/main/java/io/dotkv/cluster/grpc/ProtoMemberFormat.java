@@ -1,7 +1,7 @@
 package io.dotkv.cluster.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.dotkv.cluster.MemberFormat;
+import io.dotkv.cluster.api.MemberFormat;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.cluster.v1.MemberRecord;
 

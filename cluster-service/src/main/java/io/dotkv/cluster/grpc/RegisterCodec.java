@@ -1,15 +1,15 @@
 package io.dotkv.cluster.grpc;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.paxos.AcceptorStart;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.register.format.RegisterFormat;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorAnswer;
-import io.dotkv.cluster.register.paxos.AcceptorQuestion;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
-import io.dotkv.cluster.register.paxos.AcceptorStart;
-import io.dotkv.cluster.register.paxos.Ballot;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.cluster.v1.AskAcceptorRequest;
 import io.dotkv.proto.cluster.v1.AskAcceptorResponse;

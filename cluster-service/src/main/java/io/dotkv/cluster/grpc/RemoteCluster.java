@@ -1,12 +1,12 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterPeer.Proposal;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.NotAgreedException;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.Watchers;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterPeer.Proposal;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.cluster.local.Watchers;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;

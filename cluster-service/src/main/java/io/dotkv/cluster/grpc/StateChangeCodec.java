@@ -1,16 +1,16 @@
 package io.dotkv.cluster.grpc;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cluster.ClusterPeer.Proposal;
-import io.dotkv.cluster.register.state.AcceptorChange;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.AccessChange;
-import io.dotkv.cluster.register.state.AccessRecord;
-import io.dotkv.cluster.register.state.LayoutChange;
-import io.dotkv.cluster.register.state.MemberChange;
-import io.dotkv.cluster.register.state.MemberRole;
-import io.dotkv.cluster.register.state.RetirementChange;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.ClusterPeer.Proposal;
+import io.dotkv.cluster.api.state.AcceptorChange;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.AccessChange;
+import io.dotkv.cluster.api.state.AccessRecord;
+import io.dotkv.cluster.api.state.LayoutChange;
+import io.dotkv.cluster.api.state.MemberChange;
+import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.cluster.api.state.RetirementChange;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;

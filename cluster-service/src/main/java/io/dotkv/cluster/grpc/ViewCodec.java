@@ -1,12 +1,12 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.layout.Layout;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.register.state.DepartedMember;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.cluster.v1.AttachResponse;

@@ -1,12 +1,12 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.bootstrap.BootstrapEffect;
 import io.dotkv.cluster.membership.MembershipEffect;
 import io.dotkv.cluster.register.RegisterEffect;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
-import io.dotkv.gossip.Peer;
+import io.dotkv.gossip.api.Peer;
 import io.dotkv.kernel.NodeIdentity;
 import java.util.List;
 

@@ -1,10 +1,9 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterPorts;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.Watchers;
+import io.dotkv.cluster.api.ClusterPorts;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.membership.Now;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Subscription;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterStore;
-import io.dotkv.cluster.ClusterStore.Document;
-import io.dotkv.cluster.ClusterStore.Saved;
+import io.dotkv.cluster.api.ClusterStore;
+import io.dotkv.cluster.api.ClusterStore.Document;
+import io.dotkv.cluster.api.ClusterStore.Saved;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.register.RegisterNode;
 import io.dotkv.cluster.register.format.RegisterFormat;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import io.dotkv.cluster.register.paxos.Recovery;
-import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;

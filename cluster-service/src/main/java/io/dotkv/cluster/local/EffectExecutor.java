@@ -1,11 +1,10 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.ClusterPorts;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.ClusterStore.Document;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Watchers;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterPorts;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.ClusterStore.Document;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.bootstrap.BootstrapEffect;
 import io.dotkv.cluster.membership.MembershipEffect;
 import io.dotkv.cluster.register.RegisterEffect;

@@ -1,12 +1,12 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
 import io.dotkv.cluster.bootstrap.Bootstrap;
 import io.dotkv.cluster.membership.MemberTable;
+import io.dotkv.cluster.membership.Now;
 import io.dotkv.cluster.register.RegisterNode;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterPorts;
-import io.dotkv.cluster.ClusterStore.Document;
-import io.dotkv.cluster.ClusterStore.Saved;
+import io.dotkv.cluster.api.ClusterPorts;
+import io.dotkv.cluster.api.ClusterStore.Document;
+import io.dotkv.cluster.api.ClusterStore.Saved;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.bootstrap.Promises;
 import io.dotkv.cluster.register.format.RegisterFormat;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
-import io.dotkv.cluster.register.state.AcceptorId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;

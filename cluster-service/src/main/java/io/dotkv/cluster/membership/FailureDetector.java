@@ -1,10 +1,8 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.RandomChoice;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;

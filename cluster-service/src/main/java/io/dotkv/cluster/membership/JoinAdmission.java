@@ -1,12 +1,11 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterMessages;
-import io.dotkv.cluster.ClusterPeer.Knowledge;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.PeerRefusedException;
-import io.dotkv.cluster.PeerRefusedException.Reason;
+import io.dotkv.cluster.api.ClusterMessages;
+import io.dotkv.cluster.api.ClusterPeer.Knowledge;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.PeerRefusedException;
+import io.dotkv.cluster.api.PeerRefusedException.Reason;
 import io.dotkv.kernel.NodeId;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,12 +1,11 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.register.state.DepartedMember;
-import io.dotkv.cluster.register.state.RegisteredMember;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.state.DepartedMember;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
 import java.util.Collection;
 import java.util.List;

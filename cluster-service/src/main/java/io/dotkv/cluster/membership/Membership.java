@@ -1,15 +1,13 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterMessages;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.MemberFormat;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.RandomChoice;
-import io.dotkv.gossip.Peer;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterMessages;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.MemberFormat;
+import io.dotkv.gossip.api.Peer;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;

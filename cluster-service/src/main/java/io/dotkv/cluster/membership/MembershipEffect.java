@@ -1,8 +1,8 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.MemberFormat;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.MemberFormat;
 
 /** The effects of {@link Membership}, in order. They follow after those of {@link Save}. */
 public sealed interface MembershipEffect {

@@ -1,11 +1,10 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterMessages;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.MemberFormat;
-import io.dotkv.cluster.Now;
+import io.dotkv.cluster.api.ClusterMessages;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.MemberFormat;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
 import java.util.List;

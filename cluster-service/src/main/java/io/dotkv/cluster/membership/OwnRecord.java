@@ -1,8 +1,8 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterMessages;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.ClusterMessages;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 
 /**

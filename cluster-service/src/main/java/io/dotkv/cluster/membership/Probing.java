@@ -1,13 +1,12 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterPeer.IndirectProbe;
-import io.dotkv.cluster.ClusterPeer.Probe;
-import io.dotkv.cluster.ClusterPeer.ProbeAnswer;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.PeerRefusedException;
+import io.dotkv.cluster.api.ClusterPeer.IndirectProbe;
+import io.dotkv.cluster.api.ClusterPeer.Probe;
+import io.dotkv.cluster.api.ClusterPeer.ProbeAnswer;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.PeerRefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Member;
 
 /**
  * The time-out of a suspicion at one observer. It begins at the maximum and shrinks towards the minimum with the

@@ -1,9 +1,8 @@
 package io.dotkv.cluster.membership;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import java.util.Iterator;
 import java.util.List;

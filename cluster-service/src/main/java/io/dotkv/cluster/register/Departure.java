@@ -1,15 +1,15 @@
 package io.dotkv.cluster.register;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.Cluster.Departed;
-import io.dotkv.cluster.NotAgreedException;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.DepartedMember.How;
-import io.dotkv.cluster.register.state.MemberChange;
-import io.dotkv.cluster.register.state.RegisteredMember;
-import io.dotkv.cluster.register.state.StateChange.Refusal;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.Cluster.Departed;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.DepartedMember.How;
+import io.dotkv.cluster.api.state.MemberChange;
+import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.cluster.api.state.StateChange.Refusal;
 import io.dotkv.kernel.NodeId;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.dotkv.cluster.register;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.ProposalOutcome;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.membership.Now;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.dotkv.cluster.register;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.ProposalOutcome;
-import io.dotkv.cluster.register.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 
 /**
  * The effects of {@link RegisterNode}, in order. They follow after

@@ -1,6 +1,6 @@
 package io.dotkv.cluster.system;
 
-import io.dotkv.cluster.ClusterStore;
+import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.kernel.system.PrivateFiles;

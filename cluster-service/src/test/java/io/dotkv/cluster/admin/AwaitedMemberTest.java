@@ -1,16 +1,16 @@
 package io.dotkv.cluster.admin;
 
-import static io.dotkv.cluster.register.state.States.after;
-import static io.dotkv.cluster.register.state.States.formedBy;
-import static io.dotkv.cluster.register.state.States.join;
-import static io.dotkv.cluster.register.state.States.move;
-import static io.dotkv.cluster.register.state.States.node;
+import static io.dotkv.cluster.api.state.States.after;
+import static io.dotkv.cluster.api.state.States.formedBy;
+import static io.dotkv.cluster.api.state.States.join;
+import static io.dotkv.cluster.api.state.States.move;
+import static io.dotkv.cluster.api.state.States.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.dotkv.cluster.admin.AwaitedMember.Reason;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.LayoutChange;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.kernel.PartitionId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

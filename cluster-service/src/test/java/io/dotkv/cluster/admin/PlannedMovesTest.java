@@ -1,18 +1,18 @@
 package io.dotkv.cluster.admin;
 
-import static io.dotkv.cluster.register.state.States.after;
-import static io.dotkv.cluster.register.state.States.formedBy;
-import static io.dotkv.cluster.register.state.States.join;
-import static io.dotkv.cluster.register.state.States.leaving;
-import static io.dotkv.cluster.register.state.States.node;
+import static io.dotkv.cluster.api.state.States.after;
+import static io.dotkv.cluster.api.state.States.formedBy;
+import static io.dotkv.cluster.api.state.States.join;
+import static io.dotkv.cluster.api.state.States.leaving;
+import static io.dotkv.cluster.api.state.States.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cluster.NotAgreedException;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.DepartedMember.How;
-import io.dotkv.cluster.register.state.MemberChange;
-import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.DepartedMember.How;
+import io.dotkv.cluster.api.state.MemberChange;
+import io.dotkv.cluster.api.state.MemberRole;
 import org.junit.jupiter.api.Test;
 
 class PlannedMovesTest {

@@ -1,11 +1,11 @@
 package io.dotkv.cluster.admin;
 
-import io.dotkv.cluster.Addresses;
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.register.state.ClusterState;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 

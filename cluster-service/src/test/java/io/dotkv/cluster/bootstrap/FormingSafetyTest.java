@@ -2,13 +2,13 @@ package io.dotkv.cluster.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.Addresses;
-import io.dotkv.cluster.ClusterPeer.FormAnswer;
-import io.dotkv.cluster.ClusterPeer.FormStep;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.RandomChoice;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.ClusterPeer.FormAnswer;
+import io.dotkv.cluster.api.ClusterPeer.FormStep;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.membership.Now;
+import io.dotkv.cluster.membership.RandomChoice;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;

@@ -3,8 +3,8 @@ package io.dotkv.cluster.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cluster.ClusterStore;
-import io.dotkv.cluster.PeerRefusedException;
+import io.dotkv.cluster.api.ClusterStore;
+import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Soak;

@@ -3,12 +3,12 @@ package io.dotkv.cluster.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.Cluster.AgreedBoot;
-import io.dotkv.cluster.Cluster.BootRequest;
-import io.dotkv.cluster.ClusterStore;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Health;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.Cluster.AgreedBoot;
+import io.dotkv.cluster.api.Cluster.BootRequest;
+import io.dotkv.cluster.api.ClusterStore;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;

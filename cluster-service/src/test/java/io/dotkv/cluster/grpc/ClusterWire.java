@@ -1,10 +1,10 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.ClusterPeer.IndirectProbe;
-import io.dotkv.cluster.ClusterPeer.Knowledge;
-import io.dotkv.cluster.ClusterPeer.Probe;
-import io.dotkv.cluster.ClusterPeer.ProbeAnswer;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.ClusterPeer.IndirectProbe;
+import io.dotkv.cluster.api.ClusterPeer.Knowledge;
+import io.dotkv.cluster.api.ClusterPeer.Probe;
+import io.dotkv.cluster.api.ClusterPeer.ProbeAnswer;
+import io.dotkv.cluster.api.Member;
 import java.util.Optional;
 
 /** How long the messages of the cluster layer are on the wire, without the frames of gRPC. */

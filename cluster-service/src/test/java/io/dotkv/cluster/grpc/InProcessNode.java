@@ -1,16 +1,16 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.Addresses;
-import io.dotkv.cluster.ClusterPorts;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.ClusterStore;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.ClusterPorts;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.cluster.local.LocalCluster;
-import io.dotkv.gossip.GenerationStore;
-import io.dotkv.gossip.GossipPorts;
-import io.dotkv.gossip.GossipSettings;
-import io.dotkv.gossip.LocalGossip;
+import io.dotkv.gossip.api.GenerationStore;
+import io.dotkv.gossip.api.GossipPorts;
+import io.dotkv.gossip.api.GossipSettings;
 import io.dotkv.gossip.grpc.GossipGrpcService;
 import io.dotkv.gossip.grpc.GrpcGossipTransport;
+import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;

@@ -1,16 +1,16 @@
 package io.dotkv.cluster.local;
 
-import static io.dotkv.cluster.MemberTest.member;
+import static io.dotkv.cluster.api.MemberTest.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cluster.ClusterStore.Document;
-import io.dotkv.cluster.ClusterStore.Saved;
-import io.dotkv.cluster.Health;
+import io.dotkv.cluster.api.ClusterStore.Document;
+import io.dotkv.cluster.api.ClusterStore.Saved;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.bootstrap.Promise;
 import io.dotkv.cluster.bootstrap.Promises;
-import io.dotkv.cluster.layout.Formation;
 import io.dotkv.cluster.system.FileClusterStore;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;

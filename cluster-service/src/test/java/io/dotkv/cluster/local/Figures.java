@@ -1,6 +1,6 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterSettings;
+import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.kernel.testkit.Soak;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -8,9 +8,9 @@ import static io.dotkv.cluster.local.Figures.spread;
 import static io.dotkv.cluster.local.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.ClusterStore;
-import io.dotkv.cluster.Health;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.ClusterStore;
+import io.dotkv.cluster.api.Health;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.dotkv.cluster.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.register.state.MemberRole;
-import io.dotkv.cluster.register.state.RegisteredMember;
+import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,10 +4,10 @@ import static io.dotkv.cluster.local.SimulatedCluster.SECOND;
 import static io.dotkv.cluster.local.SimulatedCluster.formed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.layout.Formation;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.testkit.Seeds;

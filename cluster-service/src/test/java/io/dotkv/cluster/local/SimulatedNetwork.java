@@ -1,16 +1,16 @@
 package io.dotkv.cluster.local;
 
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.cluster.ClusterTransport;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.ClusterTransport;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import io.dotkv.cluster.grpc.ClusterWire;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.paxos.AcceptorAnswer;
-import io.dotkv.cluster.register.paxos.AcceptorQuestion;
-import io.dotkv.gossip.GossipExchange;
-import io.dotkv.gossip.GossipExchangeAnswer;
-import io.dotkv.gossip.GossipTransport;
-import io.dotkv.gossip.Peer;
+import io.dotkv.gossip.api.GossipExchange;
+import io.dotkv.gossip.api.GossipExchangeAnswer;
+import io.dotkv.gossip.api.GossipTransport;
+import io.dotkv.gossip.api.Peer;
 import io.dotkv.gossip.grpc.GossipWire;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.RandomSource;

@@ -1,15 +1,14 @@
 package io.dotkv.cluster.membership;
 
-import static io.dotkv.cluster.Health.ALIVE;
-import static io.dotkv.cluster.Health.DEAD;
-import static io.dotkv.cluster.Health.LEFT;
-import static io.dotkv.cluster.Health.SUSPECT;
-import static io.dotkv.cluster.MemberTest.member;
+import static io.dotkv.cluster.api.Health.ALIVE;
+import static io.dotkv.cluster.api.Health.DEAD;
+import static io.dotkv.cluster.api.Health.LEFT;
+import static io.dotkv.cluster.api.Health.SUSPECT;
+import static io.dotkv.cluster.api.MemberTest.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
-import io.dotkv.cluster.Now;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import java.util.Map;
 import java.util.Set;

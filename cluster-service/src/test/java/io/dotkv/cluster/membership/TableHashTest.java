@@ -1,10 +1,10 @@
 package io.dotkv.cluster.membership;
 
-import static io.dotkv.cluster.MemberTest.member;
+import static io.dotkv.cluster.api.MemberTest.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.testkit.Seeds;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.dotkv.cluster.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.Now;
-import io.dotkv.cluster.ProposalOutcome;
+import io.dotkv.cluster.api.ProposalOutcome;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.membership.Now;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import java.util.List;

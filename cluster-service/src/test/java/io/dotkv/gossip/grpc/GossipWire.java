@@ -1,7 +1,7 @@
 package io.dotkv.gossip.grpc;
 
-import io.dotkv.gossip.GossipExchange;
-import io.dotkv.gossip.GossipExchangeAnswer;
+import io.dotkv.gossip.api.GossipExchange;
+import io.dotkv.gossip.api.GossipExchangeAnswer;
 
 /** How long the messages of the gossip layer are on the wire, without the frames of gRPC. */
 public final class GossipWire {

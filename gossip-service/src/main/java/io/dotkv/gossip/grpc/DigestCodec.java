@@ -1,9 +1,9 @@
 package io.dotkv.gossip.grpc;
 
-import io.dotkv.gossip.rumour.Digest;
-import io.dotkv.gossip.rumour.DigestEntry;
-import io.dotkv.gossip.rumour.RangeHashes;
-import io.dotkv.gossip.rumour.SubjectRange;
+import io.dotkv.gossip.api.rumour.Digest;
+import io.dotkv.gossip.api.rumour.DigestEntry;
+import io.dotkv.gossip.api.rumour.RangeHashes;
+import io.dotkv.gossip.api.rumour.SubjectRange;
 import java.util.List;
 
 /** Converts digests between messages and the core's types. Decoding refuses as {@link GossipCodec} does. */

@@ -1,14 +1,14 @@
 package io.dotkv.gossip.grpc;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.dotkv.gossip.GossipExchange;
-import io.dotkv.gossip.GossipExchangeAnswer;
-import io.dotkv.gossip.Peer;
-import io.dotkv.gossip.rumour.Digest;
-import io.dotkv.gossip.rumour.Rumour;
-import io.dotkv.gossip.rumour.RumourSettings;
-import io.dotkv.gossip.rumour.SubjectRange;
-import io.dotkv.gossip.rumour.Version;
+import io.dotkv.gossip.api.GossipExchange;
+import io.dotkv.gossip.api.GossipExchangeAnswer;
+import io.dotkv.gossip.api.Peer;
+import io.dotkv.gossip.api.rumour.Digest;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.RumourSettings;
+import io.dotkv.gossip.api.rumour.SubjectRange;
+import io.dotkv.gossip.api.rumour.Version;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.gossip.v1.ExchangeRequest;
 import io.dotkv.proto.gossip.v1.ExchangeResponse;

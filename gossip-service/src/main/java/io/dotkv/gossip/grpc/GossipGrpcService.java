@@ -1,9 +1,9 @@
 package io.dotkv.gossip.grpc;
 
-import io.dotkv.gossip.LocalGossip;
-import io.dotkv.gossip.rumour.Rumour;
-import io.dotkv.gossip.rumour.RumourSettings;
-import io.dotkv.gossip.rumour.Version;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.RumourSettings;
+import io.dotkv.gossip.api.rumour.Version;
+import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.proto.gossip.v1.ExchangeRequest;

@@ -1,6 +1,6 @@
 package io.dotkv.gossip.grpc;
 
-import io.dotkv.gossip.GossipFullException;
+import io.dotkv.gossip.api.GossipFullException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;

@@ -1,9 +1,9 @@
 package io.dotkv.gossip.grpc;
 
-import io.dotkv.gossip.GossipExchange;
-import io.dotkv.gossip.GossipExchangeAnswer;
-import io.dotkv.gossip.GossipTransport;
-import io.dotkv.gossip.Peer;
+import io.dotkv.gossip.api.GossipExchange;
+import io.dotkv.gossip.api.GossipExchangeAnswer;
+import io.dotkv.gossip.api.GossipTransport;
+import io.dotkv.gossip.api.Peer;
 import io.dotkv.proto.gossip.v1.ExchangeResponse;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc.GossipServiceStub;

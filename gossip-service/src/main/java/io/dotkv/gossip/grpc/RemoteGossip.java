@@ -1,12 +1,12 @@
 package io.dotkv.gossip.grpc;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.gossip.Gossip;
-import io.dotkv.gossip.Peer;
-import io.dotkv.gossip.rumour.Rumour;
-import io.dotkv.gossip.rumour.RumourLimits;
-import io.dotkv.gossip.rumour.RumourSettings;
-import io.dotkv.gossip.rumour.Version;
+import io.dotkv.gossip.api.Gossip;
+import io.dotkv.gossip.api.Peer;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.RumourLimits;
+import io.dotkv.gossip.api.rumour.RumourSettings;
+import io.dotkv.gossip.api.rumour.Version;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.RandomSource;

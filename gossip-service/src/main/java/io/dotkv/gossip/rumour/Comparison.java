@@ -1,5 +1,12 @@
 package io.dotkv.gossip.rumour;
 
+import io.dotkv.gossip.api.rumour.Digest;
+import io.dotkv.gossip.api.rumour.DigestEntry;
+import io.dotkv.gossip.api.rumour.RangeHashes;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.SubjectKey;
+import io.dotkv.gossip.api.rumour.SubjectRange;
+import io.dotkv.gossip.api.rumour.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.dotkv.gossip.rumour;
 
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.SubjectKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,5 +1,9 @@
 package io.dotkv.gossip.rumour;
 
+import io.dotkv.gossip.api.rumour.Fingerprint;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.SubjectKey;
+import io.dotkv.gossip.api.rumour.SubjectRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

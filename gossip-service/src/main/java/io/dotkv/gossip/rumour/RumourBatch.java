@@ -1,5 +1,7 @@
 package io.dotkv.gossip.rumour;
 
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.RumourSettings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,9 @@
 package io.dotkv.gossip.rumour;
 
+import io.dotkv.gossip.api.rumour.DigestEntry;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.RumourSettings;
+import io.dotkv.gossip.api.rumour.SubjectKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

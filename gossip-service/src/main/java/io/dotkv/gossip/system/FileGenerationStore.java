@@ -1,6 +1,6 @@
 package io.dotkv.gossip.system;
 
-import io.dotkv.gossip.GenerationStore;
+import io.dotkv.gossip.api.GenerationStore;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;

@@ -1,15 +1,15 @@
 package io.dotkv.gossip.grpc;
 
-import static io.dotkv.gossip.GossipNetwork.SECOND;
+import static io.dotkv.gossip.local.GossipNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.gossip.GossipExchange;
-import io.dotkv.gossip.GossipExchangeAnswer;
-import io.dotkv.gossip.GossipNetwork;
-import io.dotkv.gossip.Peer;
-import io.dotkv.gossip.rumour.Digest;
-import io.dotkv.gossip.rumour.Rumour;
-import io.dotkv.gossip.rumour.Version;
+import io.dotkv.gossip.api.GossipExchange;
+import io.dotkv.gossip.api.GossipExchangeAnswer;
+import io.dotkv.gossip.api.Peer;
+import io.dotkv.gossip.api.rumour.Digest;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.Version;
+import io.dotkv.gossip.local.GossipNetwork;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.testkit.Soak;
 import java.io.IOException;

@@ -2,14 +2,14 @@ package io.dotkv.gossip.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.gossip.GossipExchange;
-import io.dotkv.gossip.GossipExchangeAnswer;
-import io.dotkv.gossip.rumour.Digest;
-import io.dotkv.gossip.rumour.DigestEntry;
-import io.dotkv.gossip.rumour.RangeHashes;
-import io.dotkv.gossip.rumour.Rumour;
-import io.dotkv.gossip.rumour.SubjectRange;
-import io.dotkv.gossip.rumour.Version;
+import io.dotkv.gossip.api.GossipExchange;
+import io.dotkv.gossip.api.GossipExchangeAnswer;
+import io.dotkv.gossip.api.rumour.Digest;
+import io.dotkv.gossip.api.rumour.DigestEntry;
+import io.dotkv.gossip.api.rumour.RangeHashes;
+import io.dotkv.gossip.api.rumour.Rumour;
+import io.dotkv.gossip.api.rumour.SubjectRange;
+import io.dotkv.gossip.api.rumour.Version;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Seeds;

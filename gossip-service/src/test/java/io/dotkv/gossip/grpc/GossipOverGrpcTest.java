@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.gossip.GenerationStore;
-import io.dotkv.gossip.Gossip;
-import io.dotkv.gossip.GossipFullException;
-import io.dotkv.gossip.GossipPorts;
-import io.dotkv.gossip.GossipSettings;
-import io.dotkv.gossip.LocalGossip;
-import io.dotkv.gossip.Peer;
-import io.dotkv.gossip.rumour.RumourSettings;
+import io.dotkv.gossip.api.GenerationStore;
+import io.dotkv.gossip.api.Gossip;
+import io.dotkv.gossip.api.GossipFullException;
+import io.dotkv.gossip.api.GossipPorts;
+import io.dotkv.gossip.api.GossipSettings;
+import io.dotkv.gossip.api.Peer;
+import io.dotkv.gossip.api.rumour.RumourSettings;
+import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -116,22 +116,22 @@ class GossipOverGrpcTest {
         start(GossipSettings.defaults("two"));
         done(remote("one").setPeers(List.of(new Peer("two", "two"))));
         assertThat(done(remote("one").peers())).containsExactly(new Peer("two", "two"));
-        List<io.dotkv.gossip.rumour.Rumour> heard = new CopyOnWriteArrayList<>();
+        List<io.dotkv.gossip.api.rumour.Rumour> heard = new CopyOnWriteArrayList<>();
         try (Subscription subscription = remote("two").subscribe("topic", heard::add)) {
-            io.dotkv.gossip.rumour.Version version =
+            io.dotkv.gossip.api.rumour.Version version =
                     done(remote("one").publish("topic", "subject", Bytes.utf8("news")));
             Until.isTrue("heard", () -> heard.size() == 1);
             assertThat(subscription).isNotNull();
             assertThat(heard.getFirst())
-                    .isEqualTo(new io.dotkv.gossip.rumour.Rumour(
-                            "topic", "subject", Bytes.utf8("news"), version, io.dotkv.gossip.rumour.Rumour.NEVER));
+                    .isEqualTo(new io.dotkv.gossip.api.rumour.Rumour(
+                            "topic", "subject", Bytes.utf8("news"), version, io.dotkv.gossip.api.rumour.Rumour.NEVER));
         }
     }
 
     @Test
     void aLifetimeTravelsAndOneOutOfBoundsIsRefused() throws Exception {
         start(GossipSettings.defaults("one"));
-        List<io.dotkv.gossip.rumour.Rumour> heard = new CopyOnWriteArrayList<>();
+        List<io.dotkv.gossip.api.rumour.Rumour> heard = new CopyOnWriteArrayList<>();
         try (Subscription subscription = remote("one").subscribe("topic", heard::add)) {
             assertThat(subscription).isNotNull();
             long before = System.currentTimeMillis();

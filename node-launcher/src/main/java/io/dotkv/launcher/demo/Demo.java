@@ -1,11 +1,11 @@
 package io.dotkv.launcher.demo;
 
+import io.dotkv.cli.child.Child;
+import io.dotkv.cli.child.Program;
+import io.dotkv.cli.child.Readiness;
+import io.dotkv.cli.format.Console;
+import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.system.PrivateFiles;
-import io.dotkv.launcher.child.Child;
-import io.dotkv.launcher.child.Program;
-import io.dotkv.launcher.child.Readiness;
-import io.dotkv.launcher.cli.format.Console;
-import io.dotkv.launcher.client.Endpoint;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.dotkv.launcher.demo;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.dotkv.launcher.child.Program;
-import io.dotkv.launcher.cli.format.Console;
-import io.dotkv.launcher.cli.format.ConsoleCommand;
-import io.dotkv.launcher.cli.format.ExitCode;
-import io.dotkv.launcher.client.Endpoint;
+import io.dotkv.cli.child.Program;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.client.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

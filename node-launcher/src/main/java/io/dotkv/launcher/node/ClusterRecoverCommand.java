@@ -1,23 +1,23 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.layout.Layout;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.local.ClusterRecovery;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.ClusterState;
 import io.dotkv.cluster.system.FileClusterStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.launcher.cli.format.Console;
-import io.dotkv.launcher.cli.format.ConsoleCommand;
-import io.dotkv.launcher.cli.format.DisplayText;
-import io.dotkv.launcher.cli.format.ExitCode;
-import io.dotkv.launcher.cli.format.Table;
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.rocksdb.RocksEngine;
 import io.dotkv.storage.rocksdb.RocksSettings;

@@ -1,16 +1,16 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.launcher.cli.format.Console;
-import io.dotkv.launcher.cli.format.ConsoleCommand;
-import io.dotkv.launcher.cli.format.ExitCode;
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.launcher.cli.option.CredentialOptions;
-import io.dotkv.launcher.cli.option.DurationConverter;
-import io.dotkv.launcher.client.CallFailed;
-import io.dotkv.launcher.client.Client;
-import io.dotkv.launcher.client.Endpoint;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.CredentialOptions;
+import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.client.Endpoint;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

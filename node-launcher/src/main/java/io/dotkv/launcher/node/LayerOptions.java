@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.launcher.cli.option.HostPortConverter;
-import io.dotkv.launcher.client.HostPort;
+import io.dotkv.cli.option.HostPortConverter;
+import io.dotkv.wire.HostPort;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cluster.layout.Formation;
-import io.dotkv.cluster.layout.Layout;
-import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.launcher.cli.option.DurationConverter;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ReplicationSettings;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;

@@ -1,20 +1,20 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.HostPortConverter;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.launcher.cli.option.HostPortConverter;
-import io.dotkv.launcher.client.HostPort;
-import io.dotkv.launcher.live.LiveOptions;
-import io.dotkv.launcher.metrics.MetricsOptions;
-import io.dotkv.launcher.node.limits.MemoryOptions;
-import io.dotkv.launcher.security.SecurityOptions;
-import io.dotkv.replication.ports.ScrubSettings;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.replication.api.ScrubSettings;
+import io.dotkv.security.SecurityOptions;
+import io.dotkv.server.WireCompression;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.rocksdb.RocksSettings;
+import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.metrics.MetricsOptions;
+import io.dotkv.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

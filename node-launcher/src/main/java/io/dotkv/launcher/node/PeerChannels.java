@@ -1,9 +1,12 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.system.SystemClock;
-import io.dotkv.launcher.client.Endpoint;
-import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.NodeServer;
+import io.dotkv.server.WireCompression;
 import io.dotkv.wire.identity.AddressedChannel;
 import io.dotkv.wire.identity.Identification;
 import io.dotkv.wire.identity.Mismatches;
@@ -24,7 +27,7 @@ import java.util.function.Supplier;
  * node at one address share a connection. Another node that is thought to be at that address has its own, which can be
  * given up without disturbing the first. Any thread.
  */
-final class PeerChannels implements AutoCloseable {
+public final class PeerChannels implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 10;
     private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
 
@@ -40,7 +43,7 @@ final class PeerChannels implements AutoCloseable {
 
     private record Target(NodeIdentity meant, String address, Identification identification) {}
 
-    PeerChannels(EventLoops loops, WireCompression compression, NodeSecurity security) {
+    public PeerChannels(EventLoops loops, WireCompression compression, NodeSecurity security) {
         this.security = security;
         this.compression = compression;
         this.loops = loops.workers();
@@ -48,7 +51,7 @@ final class PeerChannels implements AutoCloseable {
     }
 
     /** To a layer of another node. */
-    ManagedChannel to(NodeIdentity meant, String address, Identification identification) {
+    public ManagedChannel to(NodeIdentity meant, String address, Identification identification) {
         return addressed.computeIfAbsent(
                 new Target(meant, address, identification),
                 _ -> new AddressedChannel(

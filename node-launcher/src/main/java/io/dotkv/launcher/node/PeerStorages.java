@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.replication.ports.StorageDirectory;
-import io.dotkv.storage.Storage;
+import io.dotkv.replication.api.StorageDirectory;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.RemoteStorage;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;

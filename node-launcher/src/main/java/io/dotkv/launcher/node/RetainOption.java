@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.launcher.cli.option.DurationConverter;
-import io.dotkv.storage.feed.Retention;
+import io.dotkv.storage.api.feed.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

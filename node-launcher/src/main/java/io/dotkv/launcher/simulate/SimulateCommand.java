@@ -1,13 +1,13 @@
 package io.dotkv.launcher.simulate;
 
-import static io.dotkv.launcher.cli.format.UsageException.refuse;
+import static io.dotkv.cli.format.UsageException.refuse;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.dotkv.launcher.cli.format.Console;
-import io.dotkv.launcher.cli.format.ConsoleCommand;
-import io.dotkv.launcher.cli.format.ExitCode;
-import io.dotkv.launcher.output.Interruption;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.output.Interruption;
 import io.dotkv.simulation.KnownSeeds;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.RunResult;
@@ -80,10 +80,14 @@ public final class SimulateCommand extends ConsoleCommand {
                 seconds < 0 || (nodes != null && (nodes < 1 || nodes > MOST_NODES)),
                 "--seconds is 0 or more, and --nodes 1 to " + MOST_NODES);
         // The nodes of a run report what its faults do to them, which is the trace's affair.
-        if (LoggerFactory.getLogger("io.dotkv") instanceof Logger logger) {
-            logger.setLevel(Level.OFF);
+        Logger own = (Logger) LoggerFactory.getLogger("io.dotkv");
+        Level before = own.getLevel();
+        own.setLevel(Level.OFF);
+        try {
+            return seed != null ? replay(seed) : runMany();
+        } finally {
+            own.setLevel(before);
         }
-        return seed != null ? replay(seed) : runMany();
     }
 
     private RunOptions options() {

@@ -9,9 +9,9 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.protobuf.util.JsonFormat;
+import io.dotkv.cli.backup.files.BackupChain;
+import io.dotkv.cli.backup.files.BackupStore;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.launcher.backup.BackupChain;
-import io.dotkv.launcher.backup.BackupStore;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.RestoreRowsRequest;
@@ -32,8 +32,8 @@ import java.util.zip.GZIPOutputStream;
 
 /** Targets for backups: chains of manifests with their partition files, rows to restore, and tar archives. */
 final class BackupInputs {
-    private static final Method ROWS = method("replication.grpc.backup.BackupCodec", "decode", List.class);
-    private static final Method CHECKSUM = method("launcher.backup.BackupStore", "checksumOf");
+    private static final Method ROWS = method("replication.backup.grpc.BackupCodec", "decode", List.class);
+    private static final Method CHECKSUM = method("cli.backup.files.BackupStore", "checksumOf");
     private static final int BLOCK_BYTES = 512;
     private static final int TAR_CHECKSUM_AT = 148;
 
@@ -84,7 +84,7 @@ final class BackupInputs {
         Function<String, Optional<ByteSource>> find =
                 name -> Optional.ofNullable(name.endsWith(".gz") ? partition : files.get(name));
         BackupStore store =
-                (BackupStore) object("launcher.backup.BackupStore", Path.of("backups"), files.keySet().stream(), find);
+                (BackupStore) object("cli.backup.files.BackupStore", Path.of("backups"), files.keySet().stream(), find);
         BackupChain chain = BackupChain.of(store, 0);
         int partitions = chain.newest().manifest().getPartitionsCount();
         if (partitions > 0) {

@@ -9,24 +9,24 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import static io.dotkv.launcher.fuzz.FuzzSteps.same;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.batch.BatchItem;
+import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.cli.option.HostPortConverter;
+import io.dotkv.cli.option.InstantConverter;
+import io.dotkv.cli.option.KeyForm;
+import io.dotkv.cli.transfer.files.DumpEntry;
+import io.dotkv.cli.transfer.files.Format;
+import io.dotkv.cli.transfer.files.TextInput;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.launcher.cli.batch.BatchItem;
-import io.dotkv.launcher.cli.option.DurationConverter;
-import io.dotkv.launcher.cli.option.HostPortConverter;
-import io.dotkv.launcher.cli.option.InstantConverter;
-import io.dotkv.launcher.cli.option.KeyForm;
-import io.dotkv.launcher.transfer.DumpEntry;
-import io.dotkv.launcher.transfer.Format;
-import io.dotkv.launcher.transfer.TextInput;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.ConvergenceGoal;
-import io.dotkv.replication.PageToken;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.ConvergenceGoal;
+import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.route.TokenCodec;
-import io.dotkv.storage.ScanRange;
+import io.dotkv.storage.api.ScanRange;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -39,9 +39,9 @@ import java.util.Optional;
 final class ClientInputs {
     private static final TokenCodec TOKENS = new TokenCodec("0".repeat(32), Bytes.wrap(new byte[32]));
     private static final Method SIGN = method("replication.route.TokenCodec", "finish");
-    private static final Method NEXT_LINE = method("launcher.transfer.Lines", "next");
-    private static final Method LINE_BYTES = method("launcher.transfer.Lines$Line", "bytes");
-    private static final Method CHANGES = method("launcher.transfer.ContentChanges", "of");
+    private static final Method NEXT_LINE = method("cli.transfer.files.Lines", "next");
+    private static final Method LINE_BYTES = method("cli.transfer.files.Lines$Line", "bytes");
+    private static final Method CHANGES = method("cli.transfer.files.ContentChanges", "of");
     private static final int MAX_LINES = 4;
 
     private ClientInputs() {}
@@ -70,7 +70,7 @@ final class ClientInputs {
     static void loadFile(byte[] input) throws Exception {
         try (BufferedInputStream in = TextInput.of(new ByteArrayInputStream(input))) {
             Format format = Format.of(Path.of("-"), in);
-            Object lines = object("launcher.transfer.Lines", in, FuzzTarget.MAX_INPUT_BYTES / 2);
+            Object lines = object("cli.transfer.files.Lines", in, FuzzTarget.MAX_INPUT_BYTES / 2);
             for (int count = 0; count < MAX_LINES; count++) {
                 Optional<?> line = (Optional<?>) call(NEXT_LINE, lines);
                 if (line.isEmpty()) {

@@ -12,17 +12,17 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
-import io.dotkv.cluster.register.state.AccessRecord;
+import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.trace.TraceContext;
-import io.dotkv.launcher.connection.PlainHttp;
-import io.dotkv.launcher.connection.TurnedAway;
-import io.dotkv.launcher.policy.AccessPolicy;
-import io.dotkv.launcher.policy.PolicyChanges;
-import io.dotkv.launcher.tls.CertificateName;
-import io.dotkv.launcher.tls.PemFiles;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.Policy;
+import io.dotkv.security.policy.AccessPolicy;
+import io.dotkv.security.policy.PolicyChanges;
+import io.dotkv.server.connection.PlainHttp;
+import io.dotkv.server.connection.TurnedAway;
+import io.dotkv.tls.CertificateName;
+import io.dotkv.tls.PemFiles;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
@@ -43,8 +43,8 @@ import java.util.function.Supplier;
  * headers. Also the changes of the policy by which callers are known.
  */
 final class CredentialInputs {
-    private static final Method SUBJECT = method("launcher.security.JwtVerifier", "subject");
-    private static final Method TRACE = method("launcher.trace.NodeTracer", "parse");
+    private static final Method SUBJECT = method("security.JwtVerifier", "subject");
+    private static final Method TRACE = method("telemetry.trace.NodeTracer", "parse");
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     private static final Supplier<Object> VERIFIER = Suppliers.memoize(CredentialInputs::verifier);
 
@@ -54,7 +54,7 @@ final class CredentialInputs {
         try {
             Path file = Files.createTempFile("keys", ".json");
             Files.writeString(file, new JWKSet(new ECKeyGenerator(Curve.P_256).generate()).toString());
-            Object verifier = object("launcher.security.JwtVerifier", file, "issuer", "audience");
+            Object verifier = object("security.JwtVerifier", file, "issuer", "audience");
             Files.delete(file);
             return verifier;
         } catch (Exception e) {
@@ -90,7 +90,7 @@ final class CredentialInputs {
             Policy after =
                     PolicyChanges.apply(policy, List.of((Change) source.message(Change.getDefaultInstance())), 0);
             AccessRecord record = new AccessRecord(1, Bytes.wrap(after.toByteArray()));
-            same(after, () -> ((AccessPolicy) object("launcher.policy.AccessPolicy", record)).message());
+            same(after, () -> ((AccessPolicy) object("security.policy.AccessPolicy", record)).message());
             policy = after;
         } while (source.next() != 0);
     }
@@ -103,8 +103,8 @@ final class CredentialInputs {
         EmbeddedChannel channel = new EmbeddedChannel();
         LongSupplier time = () -> 0;
         channel.pipeline().addLast((ChannelHandler) object(
-                "launcher.connection.FirstBytes",
-                object("launcher.connection.OpenConnection", channel, time),
+                "server.connection.FirstBytes",
+                object("server.connection.OpenConnection", channel, time),
                 Optional.empty(),
                 new PlainHttp(() -> true),
                 new TurnedAway(_ -> {}, _ -> {})));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.option.InstantConverter;
+import io.dotkv.cli.transfer.files.BadLine;
+import io.dotkv.cli.transfer.files.Format;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.launcher.cli.option.InstantConverter;
-import io.dotkv.launcher.transfer.BadLine;
-import io.dotkv.launcher.transfer.Format;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;
 import java.io.ByteArrayOutputStream;

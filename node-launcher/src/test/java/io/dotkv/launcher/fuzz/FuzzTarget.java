@@ -1,12 +1,12 @@
 package io.dotkv.launcher.fuzz;
 
 import com.sun.management.ThreadMXBean;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.transfer.files.BadLine;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.launcher.policy.DeniedException;
-import io.dotkv.launcher.transfer.BadLine;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.route.TokenCodec;
+import io.dotkv.tls.DeniedException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.reflect.ClassPath;
 import com.google.protobuf.Message;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
-import io.dotkv.replication.grpc.strict.TransactionCodec;
+import io.dotkv.replication.strict.grpc.TransactionCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
@@ -83,7 +83,7 @@ final class MessageDecoders implements FuzzTarget.Decoder {
         Message message = source.message(decoder.type());
         Object[] arguments = Arrays.copyOf(new Object[] {message, 0L}, method.getParameterCount());
         if (method.getDeclaringClass() == TransactionCodec.class) {
-            String type = "replication.grpc.strict.TransactionCodec";
+            String type = "replication.strict.grpc.TransactionCodec";
             call(method(type, "row"), call(method, object(type, 64), arguments), "id");
         } else {
             // A static method ignores the receiver.

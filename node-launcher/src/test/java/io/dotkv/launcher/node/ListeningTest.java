@@ -3,11 +3,14 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dotkv.client.Channels;
+import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.launcher.client.Channels;
-import io.dotkv.launcher.client.Endpoint;
-import io.dotkv.launcher.client.HostPort;
-import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.NodeServer;
+import io.dotkv.server.WireCompression;
+import io.dotkv.wire.HostPort;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.Channel;
 import io.grpc.health.v1.HealthCheckRequest;

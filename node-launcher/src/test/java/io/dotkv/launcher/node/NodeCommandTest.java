@@ -3,11 +3,11 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.launcher.cli.format.UsageException;
-import io.dotkv.launcher.metrics.MetricsSettings;
+import io.dotkv.cli.format.UsageException;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.Owner;
+import io.dotkv.telemetry.metrics.MetricsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

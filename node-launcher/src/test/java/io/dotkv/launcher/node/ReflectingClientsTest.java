@@ -2,13 +2,16 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.launcher.client.HostPort;
-import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.NodeServer;
+import io.dotkv.server.WireCompression;
+import io.dotkv.wire.HostPort;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;

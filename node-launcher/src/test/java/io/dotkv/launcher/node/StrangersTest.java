@@ -3,7 +3,10 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.launcher.security.NodeSecurity;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.NodeServer;
+import io.dotkv.server.WireCompression;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.testkit.Until;
-import io.dotkv.launcher.connection.UnreadStreams;
-import io.dotkv.launcher.security.NodeSecurity;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.NodeServer;
+import io.dotkv.server.WireCompression;
+import io.dotkv.server.connection.UnreadStreams;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;

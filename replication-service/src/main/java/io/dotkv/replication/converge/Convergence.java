@@ -1,17 +1,17 @@
 package io.dotkv.replication.converge;
 
-import io.dotkv.cluster.layout.Layout;
+import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.ReplicationStatus.PeerStatus;
-import io.dotkv.replication.ports.ReplicationPorts;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.UnackedWrites;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PeerLag;
-import io.dotkv.storage.Storage;
-import io.dotkv.storage.StorageDescription;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageDescription;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.dotkv.replication.converge;
 
-import io.dotkv.cluster.layout.Layout;
+import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.ConvergenceGoal;
-import io.dotkv.replication.ConvergenceResult;
-import io.dotkv.replication.ConvergenceResult.Distance;
-import io.dotkv.storage.PartitionClock;
-import io.dotkv.storage.PeerLag;
+import io.dotkv.replication.api.ConvergenceGoal;
+import io.dotkv.replication.api.ConvergenceResult;
+import io.dotkv.replication.api.ConvergenceResult.Distance;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.PeerLag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.dotkv.replication.converge;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.api.PullMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

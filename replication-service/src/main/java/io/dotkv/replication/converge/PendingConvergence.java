@@ -1,15 +1,15 @@
 package io.dotkv.replication.converge;
 
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.ConvergenceGoal;
-import io.dotkv.replication.ConvergenceResult;
+import io.dotkv.replication.api.ConvergenceGoal;
+import io.dotkv.replication.api.ConvergenceResult;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PartitionClock;
-import io.dotkv.storage.PeerLag;
-import io.dotkv.storage.StorageDescription;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.api.StorageDescription;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,12 +2,12 @@ package io.dotkv.replication.converge;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PartitionClock;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.Storage;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  *
  * <p>Answers come on any thread.
  */
-final class Pull {
+public final class Pull {
     private final Storage own;
     private final Storage peer;
     private final Function<PullMessage, CompletionStage<?>> rest;
@@ -48,17 +48,17 @@ final class Pull {
      * @param allVote whether all own partitions that it was about vote
      * @param ownForgot whether the own storage said that it does not know who it is
      */
-    record Ended(long events, String trouble, boolean allVote, boolean ownForgot) {}
+    public record Ended(long events, String trouble, boolean allVote, boolean ownForgot) {}
 
     /** @param rest completes when the next message may follow one of a replica that does not vote yet */
-    Pull(Storage own, Storage peer, Function<PullMessage, CompletionStage<?>> rest, Consumer<Ended> onEnd) {
+    public Pull(Storage own, Storage peer, Function<PullMessage, CompletionStage<?>> rest, Consumer<Ended> onEnd) {
         this.own = own;
         this.peer = peer;
         this.rest = rest;
         this.onEnd = onEnd;
     }
 
-    void start(long placement, int ownNumber, Set<PartitionId> shared, long wallMillis) {
+    public void start(long placement, int ownNumber, Set<PartitionId> shared, long wallMillis) {
         ReplicaClient.onEnd(own.clocks(shared), outcome -> {
             if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
                 copied = clocks.stream()

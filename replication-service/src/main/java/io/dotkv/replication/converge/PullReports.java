@@ -1,7 +1,7 @@
 package io.dotkv.replication.converge;
 
 import io.dotkv.kernel.NodeId;
-import io.dotkv.replication.ReplicationStatus.PeerStatus;
+import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

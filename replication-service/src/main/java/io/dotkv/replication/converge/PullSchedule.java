@@ -2,7 +2,7 @@ package io.dotkv.replication.converge;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

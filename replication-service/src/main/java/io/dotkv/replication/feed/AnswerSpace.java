@@ -1,6 +1,6 @@
 package io.dotkv.replication.feed;
 
-import io.dotkv.replication.Failure;
+import io.dotkv.replication.api.Failure;
 import java.util.concurrent.CompletableFuture;
 
 /** The memory for the one answer of a stream that its client has not received yet. Any thread. */

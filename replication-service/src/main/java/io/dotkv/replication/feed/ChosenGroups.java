@@ -2,12 +2,12 @@ package io.dotkv.replication.feed;
 
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.paxos.Chosen;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.StrictKeys;
-import io.dotkv.storage.feed.FeedPage;
-import io.dotkv.storage.feed.KeyChange;
-import io.dotkv.storage.strict.Group;
+import io.dotkv.replication.strict.paxos.Chosen;
+import io.dotkv.storage.api.feed.FeedPage;
+import io.dotkv.storage.api.feed.KeyChange;
+import io.dotkv.storage.api.strict.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.dotkv.replication.feed;
 
 import io.dotkv.kernel.Key;
-import io.dotkv.storage.feed.FeedPage;
-import io.dotkv.storage.strict.Group;
+import io.dotkv.storage.api.feed.FeedPage;
+import io.dotkv.storage.api.strict.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.dotkv.replication.feed;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.feed.FeedPosition;
+import io.dotkv.storage.api.feed.FeedPosition;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.dotkv.replication.feed;
 
 import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.feed.FeedFilter;
-import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.api.feed.FeedFilter;
+import io.dotkv.storage.api.strict.KeySpace;
 
 /**
  * What a consumer asks for.

@@ -4,7 +4,7 @@ import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.GetResult;
-import io.dotkv.replication.Failure;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import java.util.ArrayList;

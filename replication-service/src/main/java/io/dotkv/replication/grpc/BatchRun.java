@@ -2,7 +2,7 @@ package io.dotkv.replication.grpc;
 
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
-import io.dotkv.replication.Failure;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import io.dotkv.wire.SerialTask;

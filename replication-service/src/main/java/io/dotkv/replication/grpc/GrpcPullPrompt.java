@@ -1,10 +1,10 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.replication.v1.PullNowRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.replication.ports.PullPrompt;
+import io.dotkv.replication.api.PullPrompt;
 import io.grpc.Channel;
 import io.grpc.Context;
 import java.util.concurrent.TimeUnit;

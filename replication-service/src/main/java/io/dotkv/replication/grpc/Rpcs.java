@@ -1,11 +1,11 @@
 package io.dotkv.replication.grpc;
 
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.replication.grpc.codec.FailureException;
-import io.dotkv.replication.paxos.Result;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;

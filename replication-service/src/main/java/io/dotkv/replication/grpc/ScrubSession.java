@@ -2,8 +2,8 @@ package io.dotkv.replication.grpc;
 
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.ScrubResponse;
-import io.dotkv.replication.ScrubListener;
-import io.dotkv.replication.ScrubReport;
+import io.dotkv.replication.api.ScrubListener;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.grpc.codec.ScrubCodec;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;

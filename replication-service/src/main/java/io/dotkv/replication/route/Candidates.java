@@ -1,7 +1,7 @@
 package io.dotkv.replication.route;
 
 import io.dotkv.kernel.NodeId;
-import io.dotkv.replication.Consistency;
+import io.dotkv.replication.api.Consistency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

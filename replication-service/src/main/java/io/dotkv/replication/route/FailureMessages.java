@@ -2,12 +2,12 @@ package io.dotkv.replication.route;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.Consistency;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.Failure.Reason;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.Portion;
-import io.dotkv.storage.Refusal;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Failure.Reason;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Portion;
+import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,7 +2,7 @@ package io.dotkv.replication.route;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.storage.Outcome;
+import io.dotkv.storage.api.Outcome;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.cluster.layout.Layout;
+import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.Partitioning;
+import io.dotkv.storage.api.Partitioning;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

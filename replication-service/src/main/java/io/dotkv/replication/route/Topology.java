@@ -1,17 +1,17 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.layout.Layout;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.register.state.RegisteredMember;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.Consistency;
-import io.dotkv.replication.Operation;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Partitioning;
-import io.dotkv.storage.Refusal;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

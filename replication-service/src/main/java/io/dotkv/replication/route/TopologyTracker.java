@@ -1,13 +1,12 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.replication.ports.ReplicationSettings;
-import io.dotkv.replication.ports.StorageDirectory;
-import io.dotkv.replication.ports.UnreachableStorage;
-import io.dotkv.storage.Storage;
+import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.StorageDirectory;
+import io.dotkv.storage.api.Storage;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;

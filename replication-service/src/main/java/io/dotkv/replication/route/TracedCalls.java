@@ -2,12 +2,12 @@ package io.dotkv.replication.route;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.Span;
-import io.dotkv.storage.MutationListener;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.StampedWrite;
-import io.dotkv.storage.Storage;
-import io.dotkv.storage.strict.PaxosCall;
+import io.dotkv.storage.api.MutationListener;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.strict.PaxosCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.Digests;
+import io.dotkv.storage.api.Digests;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.storage.Requests;
+import io.dotkv.storage.api.Requests;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

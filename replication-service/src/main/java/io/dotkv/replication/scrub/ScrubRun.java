@@ -1,7 +1,7 @@
 package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.ports.ReplicationPorts;
+import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.Topology;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

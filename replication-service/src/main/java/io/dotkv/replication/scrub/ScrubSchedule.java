@@ -2,7 +2,7 @@ package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.replication.ports.ScrubSettings;
+import io.dotkv.replication.api.ScrubSettings;
 import java.util.Optional;
 import java.util.SortedSet;
 

@@ -2,7 +2,7 @@ package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.ScrubReport;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
 import java.util.ArrayList;

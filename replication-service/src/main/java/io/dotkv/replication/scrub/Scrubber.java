@@ -1,18 +1,18 @@
 package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.ScrubJob;
-import io.dotkv.replication.ScrubListener;
-import io.dotkv.replication.ScrubReport;
-import io.dotkv.replication.ScrubResult;
-import io.dotkv.replication.ports.ReplicationPorts;
-import io.dotkv.replication.ports.RequestCounters;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.api.RequestCounters;
+import io.dotkv.replication.api.ScrubJob;
+import io.dotkv.replication.api.ScrubListener;
+import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.replication.api.ScrubResult;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Requests;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;

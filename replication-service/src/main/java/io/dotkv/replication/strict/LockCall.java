@@ -2,13 +2,13 @@ package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.LockQueue.Place;
 import io.dotkv.replication.strict.Locks.Holder;
-import io.dotkv.storage.strict.Group;
-import io.dotkv.storage.strict.KeySpace;
-import io.dotkv.storage.strict.Receipt;
-import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Receipt;
+import io.dotkv.storage.api.strict.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.strict.Group;
-import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;

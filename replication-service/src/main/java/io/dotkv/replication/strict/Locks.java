@@ -2,11 +2,11 @@ package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.paxos.Chosen;
-import io.dotkv.replication.paxos.Result;
-import io.dotkv.replication.request.Timers;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.route.FailureMessages;
-import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.replication.strict.paxos.Chosen;
+import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;

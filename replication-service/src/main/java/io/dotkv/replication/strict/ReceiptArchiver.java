@@ -1,13 +1,13 @@
 package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.paxos.Chosen;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.strict.Group;
-import io.dotkv.storage.strict.Receipt;
-import io.dotkv.storage.strict.ReceiptPages;
-import io.dotkv.storage.strict.Transaction;
+import io.dotkv.replication.strict.paxos.Chosen;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.Receipt;
+import io.dotkv.storage.api.strict.ReceiptPages;
+import io.dotkv.storage.api.strict.Transaction;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ReplicationSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

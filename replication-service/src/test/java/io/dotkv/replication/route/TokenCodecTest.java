@@ -9,11 +9,11 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.Failure.Reason;
-import io.dotkv.replication.PageToken;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.Failure.Reason;
+import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.route.TokenCodec.RefusedException;
-import io.dotkv.storage.ScanRange;
+import io.dotkv.storage.api.ScanRange;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.storage.Digests;
+import io.dotkv.storage.api.Digests;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

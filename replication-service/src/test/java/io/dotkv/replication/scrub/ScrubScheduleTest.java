@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.replication.ports.ScrubSettings;
+import io.dotkv.replication.api.ScrubSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

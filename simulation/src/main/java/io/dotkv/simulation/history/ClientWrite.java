@@ -5,8 +5,8 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.storage.Mutation;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.storage.api.Mutation;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.dotkv.simulation.history;
 
-import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;

@@ -1,13 +1,13 @@
 package io.dotkv.simulation.history;
 
-import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
-import io.dotkv.replication.ReplicationStatus;
-import io.dotkv.storage.Digests;
+import io.dotkv.replication.api.ReplicationStatus;
+import io.dotkv.storage.api.Digests;
 import java.util.List;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.dotkv.simulation.invariant;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.ClientRead;

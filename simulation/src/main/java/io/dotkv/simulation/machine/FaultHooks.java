@@ -1,13 +1,13 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterTransport;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.Replication;
-import io.dotkv.storage.Storage;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.replication.api.Replication;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.engine.Engine;
 
 /**
  * Hooks between the parts of each node of a run, for tests that plant faults. Nothing, but in tests that plant a fault

@@ -1,11 +1,11 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.ClusterStore;
-import io.dotkv.gossip.GenerationStore;
+import io.dotkv.cluster.api.ClusterStore;
+import io.dotkv.gossip.api.GenerationStore;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
-import io.dotkv.storage.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.simulated.CrashingEngine;

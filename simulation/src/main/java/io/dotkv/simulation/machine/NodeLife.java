@@ -1,11 +1,11 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.Addresses;
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterSettings;
-import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.local.LocalCluster;
-import io.dotkv.gossip.LocalGossip;
+import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
@@ -13,7 +13,7 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.replication.local.LocalReplication;
-import io.dotkv.storage.Storage;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.io.IOException;

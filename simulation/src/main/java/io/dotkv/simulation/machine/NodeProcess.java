@@ -1,15 +1,15 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterPeer;
-import io.dotkv.gossip.LocalGossip;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
-import io.dotkv.replication.Replication;
-import io.dotkv.replication.ReplicationAdmin;
-import io.dotkv.storage.Storage;
+import io.dotkv.replication.api.Replication;
+import io.dotkv.replication.api.ReplicationAdmin;
+import io.dotkv.storage.api.Storage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

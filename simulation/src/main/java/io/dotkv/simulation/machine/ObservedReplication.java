@@ -1,14 +1,14 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.replication.ContentResult;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.ReadResult;
-import io.dotkv.replication.Replication;
-import io.dotkv.replication.ScanResult;
-import io.dotkv.replication.ScrubJob;
-import io.dotkv.replication.ScrubListener;
-import io.dotkv.replication.ScrubResult;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.Replication;
+import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.ScrubJob;
+import io.dotkv.replication.api.ScrubListener;
+import io.dotkv.replication.api.ScrubResult;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.simulation.history.TraceText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;

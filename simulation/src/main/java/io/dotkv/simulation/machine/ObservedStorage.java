@@ -1,13 +1,13 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.storage.MutationListener;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.StampedWrite;
-import io.dotkv.storage.Storage;
-import io.dotkv.storage.assignment.Assignment;
-import io.dotkv.storage.assignment.AssignmentAck;
+import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.MutationListener;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.api.Storage;
 import java.util.concurrent.CompletionStage;
 
 /** The storage of a node as other nodes and its own coordination use it. It records each issued dot. */

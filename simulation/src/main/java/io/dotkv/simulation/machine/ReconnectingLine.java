@@ -1,7 +1,7 @@
 package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**

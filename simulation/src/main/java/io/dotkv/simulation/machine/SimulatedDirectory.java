@@ -1,10 +1,10 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.replication.ports.StorageDirectory;
-import io.dotkv.storage.Storage;
+import io.dotkv.replication.api.StorageDirectory;
+import io.dotkv.storage.api.Storage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

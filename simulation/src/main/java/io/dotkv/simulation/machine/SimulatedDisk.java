@@ -1,7 +1,7 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.ClusterStore.Document;
-import io.dotkv.cluster.ClusterStore.Saved;
+import io.dotkv.cluster.api.ClusterStore.Document;
+import io.dotkv.cluster.api.ClusterStore.Saved;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.identity.Identity;

@@ -1,8 +1,8 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.DepartedMember;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -10,10 +10,10 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.local.LocalReplication;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PartitionClock;
-import io.dotkv.storage.Storage;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.register.state.MemberRole;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.Trace;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.StampedWrite;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.local.StorageSettings;
 import java.util.List;
 

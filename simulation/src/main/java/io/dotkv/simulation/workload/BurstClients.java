@@ -4,13 +4,13 @@ import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.paxos.Chosen;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
-import io.dotkv.storage.strict.KeySpace;
-import io.dotkv.storage.strict.Transaction;
-import io.dotkv.storage.strict.TransactionId;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.storage.api.strict.TransactionId;
 import java.util.concurrent.CompletableFuture;
 
 /**

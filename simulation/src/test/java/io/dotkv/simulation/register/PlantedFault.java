@@ -1,13 +1,13 @@
 package io.dotkv.simulation.register;
 
-import io.dotkv.cluster.register.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.Acceptors;
 import io.dotkv.cluster.register.paxos.Acceptor;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
-import io.dotkv.cluster.register.paxos.Ballot;
 import io.dotkv.cluster.register.paxos.Proposer;
 import io.dotkv.cluster.register.paxos.ProposerSettings;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.Acceptors;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.List;
 import java.util.function.Predicate;

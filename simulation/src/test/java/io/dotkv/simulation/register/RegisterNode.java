@@ -1,16 +1,16 @@
 package io.dotkv.simulation.register;
 
-import io.dotkv.cluster.register.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.register.paxos.Acceptor;
-import io.dotkv.cluster.register.paxos.AcceptorAnswer;
-import io.dotkv.cluster.register.paxos.AcceptorQuestion;
-import io.dotkv.cluster.register.paxos.AcceptorRecord;
 import io.dotkv.cluster.register.paxos.Proposer;
 import io.dotkv.cluster.register.paxos.ProposerEffect;
 import io.dotkv.cluster.register.paxos.ProposerSettings;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.StateChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.HashMap;

@@ -3,11 +3,11 @@ package io.dotkv.simulation.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.dotkv.cluster.layout.Formation;
-import io.dotkv.cluster.register.paxos.Accepted;
-import io.dotkv.cluster.register.state.Acceptors;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.state.Acceptors;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;

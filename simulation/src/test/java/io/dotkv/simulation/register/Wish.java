@@ -1,9 +1,9 @@
 package io.dotkv.simulation.register;
 
+import io.dotkv.cluster.api.state.AcceptorChange;
+import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.cluster.api.state.StateChange.Outcome;
 import io.dotkv.cluster.register.paxos.ProposerEffect;
-import io.dotkv.cluster.register.state.AcceptorChange;
-import io.dotkv.cluster.register.state.StateChange;
-import io.dotkv.cluster.register.state.StateChange.Outcome;
 import io.dotkv.simulation.linearizability.ObservedOperation;
 import java.util.ArrayList;
 import java.util.List;

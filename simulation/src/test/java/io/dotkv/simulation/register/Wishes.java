@@ -1,12 +1,12 @@
 package io.dotkv.simulation.register;
 
-import io.dotkv.cluster.register.state.AcceptorChange;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.AcceptorReplacement;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.MemberChange;
-import io.dotkv.cluster.register.state.RegisteredMember;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.state.AcceptorChange;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.AcceptorReplacement;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.MemberChange;
+import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.List;
 import java.util.Optional;

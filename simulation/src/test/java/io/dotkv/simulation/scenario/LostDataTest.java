@@ -1,6 +1,6 @@
 package io.dotkv.simulation.scenario;
 
-import static io.dotkv.replication.Consistency.ALL;
+import static io.dotkv.replication.api.Consistency.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.simulation.ScriptedNode;

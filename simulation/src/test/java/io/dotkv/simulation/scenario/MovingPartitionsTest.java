@@ -1,13 +1,13 @@
 package io.dotkv.simulation.scenario;
 
-import static io.dotkv.replication.Consistency.ONE;
+import static io.dotkv.replication.api.Consistency.ONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cluster.layout.Layout;
+import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.simulation.MoveFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;

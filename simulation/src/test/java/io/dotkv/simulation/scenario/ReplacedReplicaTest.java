@@ -1,22 +1,22 @@
 package io.dotkv.simulation.scenario;
 
-import static io.dotkv.replication.Consistency.ONE;
-import static io.dotkv.replication.Consistency.QUORUM;
+import static io.dotkv.replication.api.Consistency.ONE;
+import static io.dotkv.replication.api.Consistency.QUORUM;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.admin.PlannedMoves;
-import io.dotkv.cluster.layout.Placement.Phase;
-import io.dotkv.cluster.register.state.MemberRole;
-import io.dotkv.replication.ReadResult;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.cluster.api.layout.Placement.Phase;
+import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.simulation.HeldRegister;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.SimulatedDisk;
-import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.api.PartitionClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.Bytes;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.Sequences;
 import io.dotkv.replication.strict.Sequences.Block;
 import io.dotkv.simulation.ScriptedNode;

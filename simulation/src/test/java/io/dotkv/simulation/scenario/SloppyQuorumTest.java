@@ -1,18 +1,18 @@
 package io.dotkv.simulation.scenario;
 
-import static io.dotkv.replication.Consistency.QUORUM;
+import static io.dotkv.replication.api.Consistency.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cluster.register.state.RegisteredMember;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.simulation.MoveFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.StorageDescription;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.StorageDescription;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

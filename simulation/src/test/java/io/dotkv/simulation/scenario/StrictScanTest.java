@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.paxos.Result;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.StrictScan;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.storage.strict.KeySpace;
-import io.dotkv.storage.strict.Transaction;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

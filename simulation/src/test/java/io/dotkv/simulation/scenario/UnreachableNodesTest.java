@@ -1,24 +1,24 @@
 package io.dotkv.simulation.scenario;
 
-import static io.dotkv.replication.Consistency.ALL;
-import static io.dotkv.replication.Consistency.ONE;
-import static io.dotkv.replication.Consistency.QUORUM;
+import static io.dotkv.replication.api.Consistency.ALL;
+import static io.dotkv.replication.api.Consistency.ONE;
+import static io.dotkv.replication.api.Consistency.QUORUM;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.ConvergenceGoal;
-import io.dotkv.replication.ConvergenceResult;
-import io.dotkv.replication.ExplainResult;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.ReadResult;
-import io.dotkv.replication.ScanResult;
-import io.dotkv.replication.WriteResult;
-import io.dotkv.replication.request.HeldRequest;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.ConvergenceGoal;
+import io.dotkv.replication.api.ConvergenceResult;
+import io.dotkv.replication.api.ExplainResult;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.simulation.ScriptedNode;
 import java.util.List;
 import java.util.Optional;

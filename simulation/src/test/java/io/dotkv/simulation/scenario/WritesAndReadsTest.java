@@ -1,8 +1,8 @@
 package io.dotkv.simulation.scenario;
 
-import static io.dotkv.replication.Consistency.ALL;
-import static io.dotkv.replication.Consistency.ONE;
-import static io.dotkv.replication.Consistency.QUORUM;
+import static io.dotkv.replication.api.Consistency.ALL;
+import static io.dotkv.replication.api.Consistency.ONE;
+import static io.dotkv.replication.api.Consistency.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
@@ -13,17 +13,17 @@ import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
-import io.dotkv.replication.ContextToken;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.PageToken;
-import io.dotkv.replication.ReadResult;
-import io.dotkv.replication.ScanResult;
-import io.dotkv.replication.WriteResult;
-import io.dotkv.replication.ports.ReplicationSettings;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.PageToken;
+import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.storage.Partitioning;
+import io.dotkv.storage.api.Partitioning;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

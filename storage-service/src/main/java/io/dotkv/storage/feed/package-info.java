@@ -1,4 +1,4 @@
-/** What change feeds ask of a replica and get from it, and the records of the history. */
+/** Writes the history of changes. The packages below read it, and the changed rows, for watches. */
 @NullMarked
 package io.dotkv.storage.feed;
 

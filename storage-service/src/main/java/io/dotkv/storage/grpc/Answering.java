@@ -2,7 +2,7 @@ package io.dotkv.storage.grpc;
 
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Refusal;
-import io.dotkv.storage.Outcome;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageStatus;
 import io.grpc.Status;

@@ -1,10 +1,10 @@
 package io.dotkv.storage.grpc;
 
 import io.dotkv.proto.storage.v1.PullResponse;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.Storage;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageStatus;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;

@@ -1,14 +1,14 @@
 package io.dotkv.storage.hint;
 
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.storage.HintPage;
-import io.dotkv.storage.HintPage.Hint;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.HintPage;
+import io.dotkv.storage.api.HintPage.Hint;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.shard.EngineHealth;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.dotkv.storage.identity;
 
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.system.DurableFile;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.dotkv.storage.identity;
 
-import io.dotkv.storage.assignment.Assignment;
+import io.dotkv.storage.api.Assignment;
 
 /**
  * The node that a storage works for.

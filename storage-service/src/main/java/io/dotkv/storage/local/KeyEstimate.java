@@ -1,6 +1,6 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.KeySample;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.shard.EngineHealth;

@@ -1,8 +1,8 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.replica.PullAnswer;
 import java.util.Iterator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.trace.Span;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.ports.Workers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,10 +2,10 @@ package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.assignment.Assignment;
-import io.dotkv.storage.assignment.HeldPartition;
-import io.dotkv.storage.assignment.ReleasedPartition;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.HeldPartition;
+import io.dotkv.storage.api.ReleasedPartition;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;

@@ -2,9 +2,9 @@ package io.dotkv.storage.local;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.storage.assignment.Assignment;
-import io.dotkv.storage.assignment.HeldPartition;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.HeldPartition;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.ReplicaStart;

@@ -1,13 +1,13 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Delta;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.RowRepair;
-import io.dotkv.storage.WriteId;
-import io.dotkv.storage.feed.HistoryRecord;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowRepair;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;

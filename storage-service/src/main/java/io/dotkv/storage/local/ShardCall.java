@@ -1,9 +1,9 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Key;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.engine.DamagedDataException;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Task;

@@ -1,7 +1,7 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaView;
 import java.util.LinkedHashMap;

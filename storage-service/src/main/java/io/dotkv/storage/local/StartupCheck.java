@@ -1,8 +1,8 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.storage.assignment.Assignment;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.identity.Owner;

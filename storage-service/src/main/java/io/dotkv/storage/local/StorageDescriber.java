@@ -2,10 +2,10 @@ package io.dotkv.storage.local;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.PeerLag;
-import io.dotkv.storage.StorageDescription;
-import io.dotkv.storage.StorageUse;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.StorageUse;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;

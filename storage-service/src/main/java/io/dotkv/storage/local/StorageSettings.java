@@ -1,6 +1,6 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.storage.replica.KeyLimits;
+import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.shard.ShardSettings;
 import java.time.Duration;

@@ -10,11 +10,13 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
-import io.dotkv.storage.WriteId;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.retry.DuplicateWriteRules;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.Optional;
 

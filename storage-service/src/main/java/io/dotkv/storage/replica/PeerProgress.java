@@ -1,8 +1,8 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.DotSet;
-import io.dotkv.storage.PartitionClock;
-import io.dotkv.storage.PeerLag;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.replica.store.RenewingPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

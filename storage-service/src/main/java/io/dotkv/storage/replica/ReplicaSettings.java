@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.feed.Retention;
+import io.dotkv.storage.api.KeyLimits;
+import io.dotkv.storage.api.feed.Retention;
 
 /**
  * The size limits of a replica.

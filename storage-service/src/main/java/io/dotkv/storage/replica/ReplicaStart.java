@@ -1,7 +1,7 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;

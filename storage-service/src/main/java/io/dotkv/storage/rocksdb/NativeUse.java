@@ -1,6 +1,6 @@
 package io.dotkv.storage.rocksdb;
 
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.EngineException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

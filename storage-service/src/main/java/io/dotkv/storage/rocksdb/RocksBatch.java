@@ -1,7 +1,7 @@
 package io.dotkv.storage.rocksdb;
 
 import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.engine.Engine;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 

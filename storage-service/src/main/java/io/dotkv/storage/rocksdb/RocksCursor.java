@@ -1,6 +1,6 @@
 package io.dotkv.storage.rocksdb;
 
-import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.api.engine.Cursor;
 import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;

@@ -1,9 +1,9 @@
 package io.dotkv.storage.rocksdb;
 
 import io.dotkv.kernel.system.PrivateFiles;
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.dotkv.storage.rocksdb;
 
-import io.dotkv.storage.engine.DamagedDataException;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.EngineException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

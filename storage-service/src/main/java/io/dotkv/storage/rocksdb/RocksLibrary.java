@@ -1,7 +1,7 @@
 package io.dotkv.storage.rocksdb;
 
 import io.dotkv.kernel.system.PrivateFiles;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.EngineException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

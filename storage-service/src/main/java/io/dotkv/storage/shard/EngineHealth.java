@@ -1,8 +1,8 @@
 package io.dotkv.storage.shard;
 
-import io.dotkv.storage.engine.DamagedDataException;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.dotkv.storage.shard;
 
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.dotkv.storage.shard;
 
 import io.dotkv.kernel.trace.Span;
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.dotkv.storage.simulated;
 
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.ForwardingEngine;
-import io.dotkv.storage.engine.MemoryEngine;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.MemoryEngine;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-/** The values of the protocol for strict keys: groups, transactions, ballots, and the calls of a replica. */
+/** The proposer of strict keys, and the receipts of their transactions. */
 @NullMarked
 package io.dotkv.storage.strict;
 

@@ -6,9 +6,9 @@ import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Row;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.StampedWrite;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.grpc.Context;
 import java.util.ArrayDeque;

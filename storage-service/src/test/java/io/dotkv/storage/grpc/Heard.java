@@ -1,8 +1,8 @@
 package io.dotkv.storage.grpc;
 
-import io.dotkv.storage.MutationListener;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.StampedWrite;
+import io.dotkv.storage.api.MutationListener;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.StampedWrite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.kernel.testkit.Until;
-import io.dotkv.storage.Storage;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.grpc.ManagedChannel;

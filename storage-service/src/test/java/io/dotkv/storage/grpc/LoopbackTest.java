@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Until;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.Requests;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Requests;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

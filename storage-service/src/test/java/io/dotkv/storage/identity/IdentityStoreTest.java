@@ -3,7 +3,7 @@ package io.dotkv.storage.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.dotkv.storage.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.storage.Outcome;
+import io.dotkv.storage.api.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

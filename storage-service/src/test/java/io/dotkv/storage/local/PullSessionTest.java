@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.Refusal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

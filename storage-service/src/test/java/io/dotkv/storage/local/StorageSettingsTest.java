@@ -3,7 +3,7 @@ package io.dotkv.storage.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.storage.replica.KeyLimits;
+import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.shard.ShardSettings;
 import java.lang.reflect.RecordComponent;

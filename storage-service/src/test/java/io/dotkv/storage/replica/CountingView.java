@@ -1,7 +1,7 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.View;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.View;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the steps of the cursors over a view. */

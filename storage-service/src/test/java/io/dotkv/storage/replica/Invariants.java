@@ -6,7 +6,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
-import io.dotkv.storage.engine.Cursor;
+import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
 import java.util.List;

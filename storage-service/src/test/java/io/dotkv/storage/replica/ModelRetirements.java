@@ -11,7 +11,7 @@ import io.dotkv.kernel.Retirement.State;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.api.PartitionClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

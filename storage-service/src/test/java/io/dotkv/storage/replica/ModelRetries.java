@@ -12,7 +12,7 @@ import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
-import io.dotkv.storage.WriteId;
+import io.dotkv.storage.api.WriteId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -12,7 +12,7 @@ import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
-import io.dotkv.storage.StampedWrite;
+import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
 
 /** Updates of a counter and of a set, with what each replaces by its plain definition. */

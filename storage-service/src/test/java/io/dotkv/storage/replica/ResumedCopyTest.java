@@ -8,7 +8,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Retirements;
-import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.api.PullMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.dotkv.storage.rocksdb;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.engine.Engine;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.dotkv.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.engine.Engine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

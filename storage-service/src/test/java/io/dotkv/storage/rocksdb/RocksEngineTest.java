@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.testkit.Until;
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.DamagedDataException;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineContract;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineContract;
+import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package io.dotkv.storage.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.storage.engine.MemoryEngine;
-import io.dotkv.storage.engine.ScriptedEngine;
+import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.api.engine.ScriptedEngine;
 import org.junit.jupiter.api.Test;
 
 class EngineHealthTest {

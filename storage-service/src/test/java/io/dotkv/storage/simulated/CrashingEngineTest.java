@@ -2,8 +2,8 @@ package io.dotkv.storage.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineContract;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineContract;
 import org.junit.jupiter.api.Test;
 
 class CrashingEngineTest extends EngineContract {

@@ -4,10 +4,10 @@ import static io.dotkv.cluster.register.format.RegisterFields.readMap;
 import static io.dotkv.cluster.register.format.RegisterFields.readNumber;
 import static io.dotkv.cluster.register.format.RegisterFields.writeMap;
 
-import io.dotkv.cluster.layout.Formation;
-import io.dotkv.cluster.layout.NumberedLayout;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.layout.Placement.Phase;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.NumberedLayout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Placement.Phase;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;

@@ -1,9 +1,9 @@
 package io.dotkv.cluster.register.format;
 
 import com.google.common.base.Utf8;
-import io.dotkv.cluster.register.paxos.AcceptorStart;
-import io.dotkv.cluster.register.paxos.Ballot;
-import io.dotkv.cluster.register.state.AcceptorId;
+import io.dotkv.cluster.api.paxos.AcceptorStart;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.ByteReader;

@@ -1,7 +1,13 @@
 package io.dotkv.cluster.register.paxos;
 
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.Acceptors;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.paxos.AcceptorStart;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.Acceptors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,12 @@
 package io.dotkv.cluster.register.paxos;
 
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.Acceptors;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.Acceptors;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

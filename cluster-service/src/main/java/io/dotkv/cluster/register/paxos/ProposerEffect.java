@@ -1,7 +1,9 @@
 package io.dotkv.cluster.register.paxos;
 
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.StateChange;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.StateChange;
 
 /** An effect of a proposer. */
 public sealed interface ProposerEffect {

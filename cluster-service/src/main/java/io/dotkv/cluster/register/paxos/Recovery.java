@@ -1,10 +1,13 @@
 package io.dotkv.cluster.register.paxos;
 
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.Acceptors;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.DepartedMember;
-import io.dotkv.cluster.register.state.RegisteredMember;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.Acceptors;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.DepartedMember;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,14 +1,20 @@
 package io.dotkv.cluster.register.paxos;
 
-import static io.dotkv.cluster.register.state.States.acceptor;
-import static io.dotkv.cluster.register.state.States.after;
-import static io.dotkv.cluster.register.state.States.formedBy;
-import static io.dotkv.cluster.register.state.States.join;
+import static io.dotkv.cluster.api.state.States.acceptor;
+import static io.dotkv.cluster.api.state.States.after;
+import static io.dotkv.cluster.api.state.States.formedBy;
+import static io.dotkv.cluster.api.state.States.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cluster.register.state.AcceptorChange;
-import io.dotkv.cluster.register.state.AcceptorId;
-import io.dotkv.cluster.register.state.ClusterState;
+import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
+import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.paxos.AcceptorStart;
+import io.dotkv.cluster.api.paxos.Ballot;
+import io.dotkv.cluster.api.state.AcceptorChange;
+import io.dotkv.cluster.api.state.AcceptorId;
+import io.dotkv.cluster.api.state.ClusterState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.dotkv.replication.grpc.client;
 
 import io.dotkv.proto.replication.v1.ScrubRequest;
 import io.dotkv.proto.replication.v1.ScrubResponse;
-import io.dotkv.replication.ScrubListener;
-import io.dotkv.replication.ScrubReport;
-import io.dotkv.replication.ScrubResult;
+import io.dotkv.replication.api.ScrubListener;
+import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.replication.api.ScrubResult;
 import io.dotkv.replication.grpc.codec.ClientCodec;
 import io.dotkv.replication.grpc.codec.ScrubCodec;
 import io.grpc.stub.ClientCallStreamObserver;

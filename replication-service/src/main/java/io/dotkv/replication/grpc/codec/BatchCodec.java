@@ -5,7 +5,7 @@ import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.Failure;
 import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.SetOperation;
-import io.dotkv.replication.Portion;
+import io.dotkv.replication.api.Portion;
 
 /** Checks the limits of requests for many keys. Their single operations are checked when they begin. Any thread. */
 public final class BatchCodec {

@@ -8,18 +8,18 @@ final class ConsistencyCodec {
     private ConsistencyCodec() {}
 
     /** The level, the default when none is given; empty when it is unknown. */
-    static Optional<io.dotkv.replication.Consistency> decode(Consistency level) {
+    static Optional<io.dotkv.replication.api.Consistency> decode(Consistency level) {
         return switch (level) {
-            case CONSISTENCY_UNSPECIFIED, QUORUM -> Optional.of(io.dotkv.replication.Consistency.QUORUM);
-            case ONE -> Optional.of(io.dotkv.replication.Consistency.ONE);
-            case TWO -> Optional.of(io.dotkv.replication.Consistency.TWO);
-            case ALL -> Optional.of(io.dotkv.replication.Consistency.ALL);
-            case LOCAL_QUORUM -> Optional.of(io.dotkv.replication.Consistency.LOCAL_QUORUM);
+            case CONSISTENCY_UNSPECIFIED, QUORUM -> Optional.of(io.dotkv.replication.api.Consistency.QUORUM);
+            case ONE -> Optional.of(io.dotkv.replication.api.Consistency.ONE);
+            case TWO -> Optional.of(io.dotkv.replication.api.Consistency.TWO);
+            case ALL -> Optional.of(io.dotkv.replication.api.Consistency.ALL);
+            case LOCAL_QUORUM -> Optional.of(io.dotkv.replication.api.Consistency.LOCAL_QUORUM);
             case UNRECOGNIZED -> Optional.empty();
         };
     }
 
-    static Consistency encode(io.dotkv.replication.Consistency level) {
+    static Consistency encode(io.dotkv.replication.api.Consistency level) {
         return switch (level) {
             case ONE -> Consistency.ONE;
             case TWO -> Consistency.TWO;

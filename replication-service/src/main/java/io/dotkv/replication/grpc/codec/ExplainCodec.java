@@ -10,10 +10,10 @@ import io.dotkv.proto.replication.v1.KeyReplica;
 import io.dotkv.proto.replication.v1.KeyValue;
 import io.dotkv.proto.replication.v1.Presence;
 import io.dotkv.proto.replication.v1.Vote;
-import io.dotkv.replication.ExplainResult;
-import io.dotkv.replication.ExplainResult.Copy;
-import io.dotkv.replication.ExplainResult.Placed;
-import io.dotkv.replication.Failure;
+import io.dotkv.replication.api.ExplainResult;
+import io.dotkv.replication.api.ExplainResult.Copy;
+import io.dotkv.replication.api.ExplainResult.Placed;
+import io.dotkv.replication.api.Failure;
 import java.util.List;
 
 /** Encodes explanations of keys. Any thread. */

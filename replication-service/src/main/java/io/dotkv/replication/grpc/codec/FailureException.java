@@ -1,8 +1,8 @@
 package io.dotkv.replication.grpc.codec;
 
 import com.google.rpc.Status;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.WriteResult;
 
 /** A failed operation, with the gRPC status for the client. It has no stack trace: it is a result. */
 public final class FailureException extends Exception {

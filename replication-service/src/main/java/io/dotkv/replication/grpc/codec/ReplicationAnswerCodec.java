@@ -19,11 +19,11 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
 import io.dotkv.proto.replication.v1.UpdateResponse;
 import io.dotkv.proto.replication.v1.Value;
-import io.dotkv.replication.Failure;
-import io.dotkv.replication.Operation;
-import io.dotkv.replication.ReadResult;
-import io.dotkv.replication.ScanResult;
-import io.dotkv.replication.WriteResult;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.WriteResult;
 import io.dotkv.replication.route.KeyText;
 import java.util.List;
 

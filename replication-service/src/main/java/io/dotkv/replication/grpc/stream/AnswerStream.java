@@ -1,7 +1,7 @@
 package io.dotkv.replication.grpc.stream;
 
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.Failure;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.feed.AnswerSpace;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import io.grpc.protobuf.StatusProto;

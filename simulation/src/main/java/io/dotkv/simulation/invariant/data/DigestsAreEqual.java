@@ -3,7 +3,7 @@ package io.dotkv.simulation.invariant.data;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.invariant.Invariant;
-import io.dotkv.storage.Digests;
+import io.dotkv.storage.api.Digests;
 import java.util.Map;
 import java.util.TreeMap;
 

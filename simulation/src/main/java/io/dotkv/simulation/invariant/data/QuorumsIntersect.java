@@ -1,16 +1,16 @@
 package io.dotkv.simulation.invariant.data;
 
 import com.google.common.collect.Sets;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.layout.Layout;
-import io.dotkv.cluster.layout.Placement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.Layout;
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.machine.SimulatedNode;
-import io.dotkv.storage.PartitionClock;
+import io.dotkv.storage.api.PartitionClock;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;

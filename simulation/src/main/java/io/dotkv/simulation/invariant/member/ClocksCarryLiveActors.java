@@ -1,9 +1,9 @@
 package io.dotkv.simulation.invariant.member;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.RegisteredMember;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.simulation.history.FinalState;

@@ -1,9 +1,9 @@
 package io.dotkv.simulation.invariant.member;
 
-import io.dotkv.cluster.Cluster;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.register.state.ClusterState;
-import io.dotkv.cluster.register.state.DepartedMember;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.invariant.Invariant;

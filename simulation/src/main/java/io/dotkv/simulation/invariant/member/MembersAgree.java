@@ -1,7 +1,7 @@
 package io.dotkv.simulation.invariant.member;
 
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.invariant.Invariant;

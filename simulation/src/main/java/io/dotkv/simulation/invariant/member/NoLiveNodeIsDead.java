@@ -1,8 +1,8 @@
 package io.dotkv.simulation.invariant.member;
 
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.Health;
-import io.dotkv.cluster.Member;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.machine.SimulatedNode;

@@ -1,6 +1,6 @@
 package io.dotkv.simulation.invariant.member;
 
-import io.dotkv.cluster.ClusterView;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.dotkv.simulation.invariant.member;
 
-import io.dotkv.cluster.Agreement;
-import io.dotkv.cluster.ClusterView;
-import io.dotkv.cluster.layout.NumberedLayout;
-import io.dotkv.cluster.layout.Placement;
-import io.dotkv.cluster.register.state.LayoutPlan;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.NumberedLayout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.state.LayoutPlan;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.history.FinalState;

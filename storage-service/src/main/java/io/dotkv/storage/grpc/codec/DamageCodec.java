@@ -9,10 +9,10 @@ import io.dotkv.proto.storage.v1.GetDamagedResponse;
 import io.dotkv.proto.storage.v1.MendRequest;
 import io.dotkv.proto.storage.v1.RangeDigest;
 import io.dotkv.proto.storage.v1.StorageHealth;
-import io.dotkv.storage.Digests;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.RowRepair;
-import io.dotkv.storage.StorageDescription;
+import io.dotkv.storage.api.Digests;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowRepair;
+import io.dotkv.storage.api.StorageDescription;
 import java.util.ArrayList;
 import java.util.List;
 

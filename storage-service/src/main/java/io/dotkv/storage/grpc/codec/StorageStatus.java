@@ -1,8 +1,8 @@
 package io.dotkv.storage.grpc.codec;
 
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;

@@ -6,8 +6,8 @@ import io.dotkv.proto.storage.v1.GetUsageResponse;
 import io.dotkv.proto.storage.v1.Load;
 import io.dotkv.proto.storage.v1.PartitionUsage;
 import io.dotkv.proto.storage.v1.Transfers;
-import io.dotkv.storage.StorageDescription;
-import io.dotkv.storage.StorageUse;
+import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.StorageUse;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,12 +1,12 @@
 package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.Dot;
-import io.dotkv.storage.Mutation;
-import io.dotkv.storage.MutationListener;
-import io.dotkv.storage.Outcome;
-import io.dotkv.storage.Refusal;
-import io.dotkv.storage.Requests;
-import io.dotkv.storage.StampedWrite;
+import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.MutationListener;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StampedWrite;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

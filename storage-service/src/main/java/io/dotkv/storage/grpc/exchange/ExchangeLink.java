@@ -1,7 +1,7 @@
 package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Refusal;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.dotkv.storage.Refusal;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.grpc.codec.StorageStatus;
 import io.dotkv.wire.SerialTask;
 import io.grpc.Context;

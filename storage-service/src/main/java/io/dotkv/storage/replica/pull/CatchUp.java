@@ -1,8 +1,8 @@
 package io.dotkv.storage.replica.pull;
 
 import io.dotkv.kernel.DotSet;
-import io.dotkv.storage.PullMessage;
-import io.dotkv.storage.engine.Engine;
+import io.dotkv.storage.api.PullMessage;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.VoteMark;
 import java.util.HashSet;

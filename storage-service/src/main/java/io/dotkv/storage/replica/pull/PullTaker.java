@@ -3,7 +3,7 @@ package io.dotkv.storage.replica.pull;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;

@@ -2,10 +2,10 @@ package io.dotkv.storage.replica.store;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.storage.engine.Cursor;
-import io.dotkv.storage.engine.DamagedDataException;
-import io.dotkv.storage.engine.View;
-import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.api.strict.KeySpace;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.WriteId;
+import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package io.dotkv.storage.replica.store;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.View;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.View;
 import java.util.Collection;
 
 /**

@@ -3,10 +3,10 @@ package io.dotkv.storage.replica.store;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.ScanRange;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
-import io.dotkv.storage.strict.KeySpace;
+import io.dotkv.storage.api.ScanRange;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.dotkv.storage.replica.store;
 
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.View;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

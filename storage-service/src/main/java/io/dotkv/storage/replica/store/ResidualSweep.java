@@ -3,8 +3,8 @@ package io.dotkv.storage.replica.store;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.storage.engine.DamagedDataException;
-import io.dotkv.storage.engine.View;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.View;
 import java.util.List;
 
 /**

@@ -4,8 +4,8 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.EngineException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

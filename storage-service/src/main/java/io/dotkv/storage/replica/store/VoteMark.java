@@ -1,6 +1,6 @@
 package io.dotkv.storage.replica.store;
 
-import io.dotkv.storage.engine.View;
+import io.dotkv.storage.api.engine.View;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

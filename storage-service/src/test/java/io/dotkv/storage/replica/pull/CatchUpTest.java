@@ -3,7 +3,7 @@ package io.dotkv.storage.replica.pull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Delta;
-import io.dotkv.storage.PullMessage;
+import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.replica.Peer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.dotkv.storage.replica.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.engine.Engine;
-import io.dotkv.storage.engine.MemoryEngine;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.MemoryEngine;
 import org.junit.jupiter.api.Test;
 
 class PlacementRecordTest {

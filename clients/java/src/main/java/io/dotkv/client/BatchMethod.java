@@ -1,0 +1,144 @@
+package io.dotkv.client;
+
+import io.dotkv.client.CallFailed.Kind;
+import io.dotkv.proto.replication.v1.DeleteManyRequest;
+import io.dotkv.proto.replication.v1.DeleteManyResponse;
+import io.dotkv.proto.replication.v1.DeleteRequest;
+import io.dotkv.proto.replication.v1.DeleteResponse;
+import io.dotkv.proto.replication.v1.Failure;
+import io.dotkv.proto.replication.v1.GetManyRequest;
+import io.dotkv.proto.replication.v1.GetManyResponse;
+import io.dotkv.proto.replication.v1.GetRequest;
+import io.dotkv.proto.replication.v1.GetResponse;
+import io.dotkv.proto.replication.v1.PutManyRequest;
+import io.dotkv.proto.replication.v1.PutManyResponse;
+import io.dotkv.proto.replication.v1.PutRequest;
+import io.dotkv.proto.replication.v1.PutResponse;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * An rpc for many keys.
+ *
+ * @param <Q> the request of one key
+ * @param <B> the request of the batch
+ * @param <A> the response of the batch
+ * @param <R> the response of one key
+ */
+public record BatchMethod<Q, B, A, R>(
+        Kind kind,
+        MethodDescriptor<B, A> rpc,
+        Function<List<Q>, B> pack,
+        BiFunction<Endpoint, A, List<KeyResult<R>>> unpack) {
+    public static final BatchMethod<GetRequest, GetManyRequest, GetManyResponse, GetResponse> GET = new BatchMethod<>(
+            Kind.READ,
+            ReplicationServiceGrpc.getGetManyMethod(),
+            all -> GetManyRequest.newBuilder()
+                    .addAllGets(all)
+                    .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
+                    .build(),
+            (from, answer) -> answer.getResultsList().stream()
+                    .map(one -> result(from, Kind.READ, one.hasGet(), one.getGet(), one.getFailure()))
+                    .toList());
+
+    public static final BatchMethod<PutRequest, PutManyRequest, PutManyResponse, PutResponse> PUT = new BatchMethod<>(
+            Kind.WRITE,
+            ReplicationServiceGrpc.getPutManyMethod(),
+            all -> PutManyRequest.newBuilder().addAllPuts(all).build(),
+            (from, answer) -> answer.getResultsList().stream()
+                    .map(one -> result(from, Kind.WRITE, one.hasPut(), one.getPut(), one.getFailure()))
+                    .toList());
+
+    public static final BatchMethod<DeleteRequest, DeleteManyRequest, DeleteManyResponse, DeleteResponse> DELETE =
+            new BatchMethod<>(
+                    Kind.WRITE,
+                    ReplicationServiceGrpc.getDeleteManyMethod(),
+                    all -> DeleteManyRequest.newBuilder().addAllDeletes(all).build(),
+                    (from, answer) -> answer.getResultsList().stream()
+                            .map(one -> result(from, Kind.WRITE, one.hasDelete(), one.getDelete(), one.getFailure()))
+                            .toList());
+
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /**
+     * Sends the requests and returns their results in order. Failed ones are sent again by the rules of {@link Client}:
+     * to the same endpoint while that makes progress, then to the next one.
+     *
+     * @param untilKnown whether to retry until the timeout, also after an unknown outcome
+     */
+    public List<KeyResult<R>> call(Client client, List<Q> requests, boolean untilKnown) {
+        long deadline = client.deadline();
+        Map<Integer, KeyResult<R>> results = new TreeMap<>();
+        List<Integer> pending = IntStream.range(0, requests.size()).boxed().toList();
+        int endpoint = 0;
+        do {
+            List<KeyResult<R>> answers = attempt(
+                    client, endpoint, pending.stream().map(requests::get).toList(), deadline);
+            List<Integer> again = new ArrayList<>();
+            for (int index = 0; index < pending.size(); index++) {
+                results.merge(pending.get(index), answers.get(index), this::combine);
+                if (answers.get(index) instanceof KeyResult.Failed<R>(CallFailed failure)
+                        && isRetried(failure, untilKnown)) {
+                    again.add(pending.get(index));
+                }
+            }
+            if (again.size() == pending.size()) {
+                endpoint++;
+            }
+            if (untilKnown && endpoint == client.endpoints().size()) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+                endpoint = 0;
+            }
+            pending = again;
+        } while (!pending.isEmpty() && endpoint < client.endpoints().size() && deadline - System.nanoTime() > 0);
+        return List.copyOf(results.values());
+    }
+
+    private List<KeyResult<R>> attempt(Client client, int index, List<Q> requests, long deadline) {
+        Endpoint endpoint = client.endpoints().get(index);
+        long patience =
+                Math.max(1, deadline - System.nanoTime()) / (client.endpoints().size() - index);
+        try {
+            return unpack.apply(
+                    endpoint, client.attempt(kind, endpoint, rpc, pack.apply(requests), deadline, patience));
+        } catch (CallFailed failure) {
+            return Collections.nCopies(requests.size(), new KeyResult.Failed<>(failure));
+        }
+    }
+
+    private boolean isRetried(CallFailed failure, boolean untilKnown) {
+        return switch (failure.verdict()) {
+            case NOT_APPLIED -> true;
+            case UNKNOWN_OUTCOME -> untilKnown;
+            case REFUSED -> failure.isNotOffered() || failure.reason().equals("ANSWER_TOO_LARGE");
+            case INTERNAL -> kind == Kind.READ;
+        };
+    }
+
+    /** Only a success makes an unknown outcome known. */
+    private KeyResult<R> combine(KeyResult<R> earlier, KeyResult<R> later) {
+        if (earlier instanceof KeyResult.Failed<R>(CallFailed first)
+                && later instanceof KeyResult.Failed<R>(CallFailed second)) {
+            boolean saysLess = !second.sent() || second.isNotOffered();
+            return first.verdict() == RetryDecision.UNKNOWN_OUTCOME || saysLess ? earlier : later;
+        }
+        return later;
+    }
+
+    private static <T> KeyResult<T> result(Endpoint from, Kind kind, boolean isDone, T response, Failure failure) {
+        if (isDone) {
+            return new KeyResult.Done<>(response);
+        }
+        return new KeyResult.Failed<>(CallFailed.ofOperation(from, kind, failure));
+    }
+}

@@ -1,0 +1,47 @@
+package io.dotkv.client;
+
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalAddress;
+import io.grpc.netty.shaded.io.netty.channel.local.LocalChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Loads the classes of a call before the time of the first one begins. On a busy machine that takes seconds, which a
+ * timeout would hold against the node. The call goes to an address inside this process, where nothing listens.
+ */
+final class TransportWarmUp {
+    private static final long LONGEST_SECONDS = 60;
+    private static final AtomicBoolean DONE = new AtomicBoolean();
+
+    private TransportWarmUp() {}
+
+    /** Does nothing after the first time. */
+    static void once(EventLoopGroup loop) {
+        if (DONE.getAndSet(true)) {
+            return;
+        }
+        ManagedChannel nowhere = NettyChannelBuilder.forAddress(new LocalAddress("dotkv-warm-up"))
+                .channelType(LocalChannel.class, LocalAddress.class)
+                .eventLoopGroup(loop)
+                .overrideAuthority("localhost")
+                .usePlaintext()
+                .directExecutor()
+                .disableRetry()
+                .build();
+        try {
+            var _ = HealthGrpc.newBlockingStub(nowhere)
+                    .withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS)
+                    .check(HealthCheckRequest.getDefaultInstance());
+        } catch (StatusRuntimeException expected) {
+            // The classes are loaded.
+        } finally {
+            nowhere.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.dotkv.cluster.api;
+
+import com.google.common.collect.Lists;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.NodeIdentity;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The view that one member has of the cluster at one moment.
+ *
+ * @param self the member that sees it
+ * @param expect how many nodes must meet to form the cluster
+ * @param agreement what is agreed, once the cluster has formed
+ * @param members everybody known, the member itself included, in ascending order of name
+ */
+public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement, List<Member> members) {
+    public ClusterView {
+        members = members.stream().sorted(Comparator.comparing(Member::node)).toList();
+    }
+
+    /** The node that sees it. */
+    public NodeIdentity identity() {
+        return new NodeIdentity(agreement.map(Agreement::clusterId).orElse(""), self.name());
+    }
+
+    /** The member of that name, if it is known. */
+    public Optional<Member> member(NodeId node) {
+        int index = Collections.binarySearch(Lists.transform(members, Member::node), node);
+        return index < 0 ? Optional.empty() : Optional.of(members.get(index));
+    }
+
+    /** The node numbers of the members that are alive. */
+    public BitSet living() {
+        BitSet living = new BitSet();
+        agreement.ifPresent(agreed -> members.stream()
+                .filter(member -> member.health() == Health.ALIVE)
+                .flatMapToInt(member -> agreed.numberOf(member.node()).stream())
+                .forEach(living::set));
+        return living;
+    }
+
+    /**
+     * Whether no live member has a smaller number than this one. That member does what one of them has to do. Two may
+     * believe it of themselves for a time.
+     */
+    public boolean isFirstAlive() {
+        if (agreement.isEmpty()) {
+            return false;
+        }
+        OptionalInt own = agreement.get().numberOf(self);
+        return own.isPresent()
+                && members.stream()
+                        .filter(member -> member.health() == Health.ALIVE)
+                        .map(member -> agreement.get().numberOf(member.node()))
+                        .filter(OptionalInt::isPresent)
+                        .allMatch(number -> number.getAsInt() >= own.getAsInt());
+    }
+}

@@ -1,0 +1,230 @@
+package io.dotkv.cluster.api.layout;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableListMultimap;
+import io.dotkv.kernel.PartitionId;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * The assignment of partitions to members, by node number, with the moves that are in progress. The register stores it
+ * in this form. Its version is the placement number that every message of the data path carries. Immutable.
+ */
+public final class NumberedLayout {
+    private final long version;
+    private final int replicas;
+    private final Placement[] placements;
+    private final int highestNumber;
+    private final boolean isMoving;
+    private final Supplier<ImmutableListMultimap<Integer, PartitionId>> byMember = Suppliers.memoize(this::index);
+
+    /**
+     * @param version the placement number, from 1
+     * @param replicas how many replicas a partition is to have, if there are so many members
+     * @param placements for each partition its replicas; not copied, and changed by nobody from now on
+     */
+    public NumberedLayout(long version, int replicas, Placement[] placements) {
+        if (version < 1) {
+            throw new IllegalArgumentException("the version of a layout is 1 or more, not " + version);
+        }
+        if (replicas < 1 || replicas > Formation.MAX_REPLICAS) {
+            throw new IllegalArgumentException(
+                    "a partition has 1 to " + Formation.MAX_REPLICAS + " replicas, not " + replicas);
+        }
+        if (Integer.bitCount(placements.length) != 1 || placements.length > PartitionId.MAX_PARTITIONS) {
+            throw new IllegalArgumentException("the number of partitions is a power of two up to "
+                    + PartitionId.MAX_PARTITIONS + ", not " + placements.length);
+        }
+        int highest = 0;
+        for (Placement placement : placements) {
+            if (placement.version() < 1 || placement.version() > version) {
+                throw new IllegalArgumentException(
+                        "layout " + version + " cannot have a placement of layout " + placement.version());
+            }
+            highest = Math.max(highest, highestOf(placement));
+        }
+        this.version = version;
+        this.replicas = replicas;
+        this.placements = placements;
+        this.highestNumber = highest;
+        this.isMoving = Arrays.stream(placements).anyMatch(Placement::isMoving);
+    }
+
+    private static int highestOf(Placement placement) {
+        int highest = placement.former().isEmpty() ? 0 : placement.former().lastKey();
+        for (int member : placement.holders()) {
+            highest = Math.max(highest, member);
+        }
+        return highest;
+    }
+
+    /**
+     * The first layout of a cluster: partitions go round the members in order. Where that does not come out even, a few
+     * are placed otherwise, so that each member holds the same number within one and nothing has to move.
+     *
+     * @param members how many there are; they have the numbers from 1
+     */
+    public static NumberedLayout first(int members, int partitions, int replicas) {
+        int[][] round = new int[partitions][Math.min(replicas, members)];
+        for (int partition = 0; partition < partitions; partition++) {
+            int start = partition;
+            Arrays.setAll(round[partition], copy -> 1 + (start + copy) % members);
+        }
+        List<LayoutMember> equal = IntStream.rangeClosed(1, members)
+                .mapToObj(number -> new LayoutMember(number, "", 1))
+                .toList();
+        return new NumberedLayout(
+                1,
+                replicas,
+                Arrays.stream(LayoutFunction.next(equal, replicas, round))
+                        .map(set -> Placement.stable(1, set))
+                        .toArray(Placement[]::new));
+    }
+
+    /** The placement number, from 1. */
+    public long version() {
+        return version;
+    }
+
+    /** How many replicas a partition is to have, if there are so many members. */
+    public int replicas() {
+        return replicas;
+    }
+
+    public int partitions() {
+        return placements.length;
+    }
+
+    public Placement placementOf(int partition) {
+        return placements[partition];
+    }
+
+    /** The partitions for whose placement the condition holds, in ascending order. */
+    public List<PartitionId> which(Predicate<Placement> condition) {
+        return IntStream.range(0, placements.length)
+                .filter(partition -> condition.test(placements[partition]))
+                .mapToObj(PartitionId::new)
+                .toList();
+    }
+
+    /** Whether any partition moves. */
+    public boolean isMoving() {
+        return isMoving;
+    }
+
+    /** Whether the member has a replica of any partition. */
+    public boolean isHolder(int member) {
+        return byMember.get().containsKey(member);
+    }
+
+    /** The partitions that a member has a replica of, in ascending order. */
+    public List<PartitionId> heldBy(int member) {
+        return byMember.get().get(member);
+    }
+
+    private ImmutableListMultimap<Integer, PartitionId> index() {
+        ImmutableListMultimap.Builder<Integer, PartitionId> index = ImmutableListMultimap.builder();
+        for (int number = 0; number < placements.length; number++) {
+            PartitionId partition = new PartitionId(number);
+            for (int member : placements[number].holders()) {
+                index.put(member, partition);
+            }
+        }
+        return index.build();
+    }
+
+    /** The highest node number that it names. */
+    public int highestNumber() {
+        return highestNumber;
+    }
+
+    /** The next version, in which partitions begin to move to the members that are given for them. */
+    public NumberedLayout withMoves(SortedMap<PartitionId, List<Integer>> targets) {
+        Placement[] changed = placements.clone();
+        targets.forEach((partition, target) -> changed[partition.number()] = placements[partition.number()].moved(
+                version + 1, target.stream().mapToInt(Integer::intValue).toArray()));
+        return new NumberedLayout(version + 1, replicas, changed);
+    }
+
+    /** The next version, in which the moves of these partitions have come one phase further. */
+    public NumberedLayout withAdvanced(Collection<PartitionId> partitions, IntUnaryOperator bootOf) {
+        Placement[] changed = placements.clone();
+        partitions.forEach(partition ->
+                changed[partition.number()] = placements[partition.number()].advanced(version + 1, bootOf));
+        return new NumberedLayout(version + 1, replicas, changed);
+    }
+
+    /** The next version, in which the moves of these partitions are given up. */
+    public NumberedLayout withAborted(Collection<PartitionId> partitions, IntUnaryOperator bootOf) {
+        Placement[] changed = placements.clone();
+        partitions.forEach(
+                partition -> changed[partition.number()] = placements[partition.number()].aborted(version + 1, bootOf));
+        return new NumberedLayout(version + 1, replicas, changed);
+    }
+
+    /**
+     * The next version after members have gone for good, if that takes the majority from any partition; see
+     * {@link Placement#afterLoss}. Otherwise the same.
+     *
+     * @param isMember whether a number is that of a member
+     * @param bootOf the newest boot of a member
+     * @param able the members that can hold partitions of which all replicas are lost, at least one
+     */
+    public NumberedLayout afterLoss(IntPredicate isMember, IntUnaryOperator bootOf, int[] able) {
+        Placement[] changed = new Placement[placements.length];
+        boolean isSame = true;
+        for (int partition = 0; partition < placements.length; partition++) {
+            int[] others = new int[Math.min(replicas, able.length)];
+            for (int copy = 0; copy < others.length; copy++) {
+                others[copy] = able[(partition + copy) % able.length];
+            }
+            changed[partition] = placements[partition].afterLoss(version + 1, isMember, bootOf, others);
+            isSame &= changed[partition].equals(placements[partition]);
+        }
+        return isSame ? this : new NumberedLayout(version + 1, replicas, changed);
+    }
+
+    /** The same with another number of replicas as the aim. */
+    public NumberedLayout withReplicas(int wanted) {
+        return new NumberedLayout(version, wanted, placements);
+    }
+
+    /** The same without the former holders whose actors are retired. */
+    public NumberedLayout without(SortedMap<Integer, Integer> floors) {
+        Placement[] changed = null;
+        for (int partition = 0; partition < placements.length; partition++) {
+            Placement rest = placements[partition].without(floors);
+            if (!rest.equals(placements[partition])) {
+                changed = changed == null ? placements.clone() : changed;
+                changed[partition] = rest;
+            }
+        }
+        return changed == null ? this : new NumberedLayout(version, replicas, changed);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other == this
+                || (other instanceof NumberedLayout layout
+                        && version == layout.version
+                        && replicas == layout.replicas
+                        && Arrays.equals(placements, layout.placements));
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(version) * 31 + placements.length;
+    }
+
+    @Override
+    public String toString() {
+        return "layout " + version + " of " + placements.length + " partitions";
+    }
+}

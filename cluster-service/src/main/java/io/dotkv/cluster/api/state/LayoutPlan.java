@@ -1,0 +1,108 @@
+package io.dotkv.cluster.api.state;
+
+import io.dotkv.cluster.api.layout.LayoutFunction;
+import io.dotkv.cluster.api.layout.NumberedLayout;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.kernel.PartitionId;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Determines which partitions have to move so that the layout fits the members. When its moves have been carried out,
+ * it finds no more.
+ *
+ * <p>A member that is away keeps its partitions and gets none. Meanwhile only places are filled that somebody else has
+ * left; the members are balanced when all are back. Nothing moves to replicas of which no majority is alive. A member
+ * that is to hold nothing keeps the partitions that nobody else can take.
+ */
+public final class LayoutPlan {
+    private LayoutPlan() {}
+
+    /**
+     * The partitions that have to move, each with the members that are to hold it; none when the layout fits, or no
+     * member can hold data. Nothing moves to a member that is not alive.
+     */
+    public static SortedMap<PartitionId, List<Integer>> of(ClusterState state, IntPredicate isAlive) {
+        return moves(state, isAlive, true);
+    }
+
+    /**
+     * The same for the partitions alone that a member holds which leaves or has departed. The others stay with them.
+     */
+    public static SortedMap<PartitionId, List<Integer>> ofDepartures(ClusterState state, IntPredicate isAlive) {
+        BitSet staying = state.staying();
+        SortedMap<PartitionId, List<Integer>> moves = moves(state, isAlive, false);
+        moves.keySet()
+                .removeIf(partition -> Arrays.stream(
+                                state.layout().placementOf(partition.number()).next())
+                        .allMatch(staying::get));
+        return moves;
+    }
+
+    private static SortedMap<PartitionId, List<Integer>> moves(
+            ClusterState state, IntPredicate isAlive, boolean isBalancing) {
+        NumberedLayout layout = state.layout();
+        List<RegisteredMember> able = state.members().stream()
+                .filter(member -> member.role().canHold())
+                .filter(member -> isAlive.test(member.number()) || layout.isHolder(member.number()))
+                .toList();
+        List<RegisteredMember> alive =
+                able.stream().filter(member -> isAlive.test(member.number())).toList();
+        if (alive.isEmpty()) {
+            return new TreeMap<>();
+        }
+        int[][] before = new int[layout.partitions()][];
+        Arrays.setAll(before, partition -> layout.placementOf(partition).next());
+        int[][] after = LayoutFunction.next(
+                alive.stream().map(member -> member.role().in(member.number())).toList(), layout.replicas(), before);
+        if (!isBalancing || alive.size() < able.size()) {
+            BitSet staying = new BitSet();
+            able.forEach(member -> staying.set(member.number()));
+            int replicas = Math.min(layout.replicas(), able.size());
+            Arrays.setAll(
+                    after,
+                    partition -> filled(
+                            Arrays.stream(before[partition])
+                                    .filter(staying::get)
+                                    .toArray(),
+                            after[partition],
+                            staying,
+                            replicas));
+        }
+        BitSet keepers = state.staying();
+        Arrays.setAll(after, partition -> filled(after[partition], before[partition], keepers, layout.replicas()));
+        SortedMap<PartitionId, List<Integer>> changes = changes(before, after);
+        changes.values()
+                .removeIf(target -> 2 * target.stream().filter(isAlive::test).count() <= target.size());
+        return changes;
+    }
+
+    /** These replicas, and of the others that can be taken as many as are lacking. */
+    private static int[] filled(int[] present, int[] others, BitSet able, int replicas) {
+        IntStream added = Arrays.stream(others)
+                .filter(member -> able.get(member) && !Placement.contains(present, member))
+                .limit(Math.max(0, replicas - present.length));
+        return IntStream.concat(Arrays.stream(present), added).toArray();
+    }
+
+    private static SortedMap<PartitionId, List<Integer>> changes(int[][] before, int[][] after) {
+        SortedMap<PartitionId, List<Integer>> changes = new TreeMap<>();
+        for (int partition = 0; partition < after.length; partition++) {
+            if (!Arrays.equals(sorted(before[partition]), sorted(after[partition]))) {
+                changes.put(
+                        new PartitionId(partition),
+                        Arrays.stream(after[partition]).boxed().toList());
+            }
+        }
+        return changes;
+    }
+
+    private static int[] sorted(int[] set) {
+        return Arrays.stream(set).sorted().toArray();
+    }
+}

@@ -1,0 +1,182 @@
+package io.dotkv.tls;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The content of a folder of certificates. The file names are those of a TLS secret of Kubernetes.
+ *
+ * @param roots the trusted authorities
+ * @param chain the own certificate and its intermediate issuers; empty for a client that has a token
+ */
+public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain, Optional<PrivateKey> key) {
+    public static final String ROOTS = "ca.crt";
+    public static final String CERTIFICATE = "tls.crt";
+    public static final String KEY = "tls.key";
+
+    /** How long before its expiry a certificate is warned of. */
+    public static final Duration WARNING = Duration.ofDays(30);
+
+    public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+
+    /** Only suites with forward secrecy and authenticated encryption. */
+    public static final List<String> SUITES = Http2SecurityUtil.CIPHERS;
+
+    /** BoringSSL, on which gRPC runs, accepts no signatures of other curves. The key of an authority may have them. */
+    private static final List<Integer> CURVE_BITS = List.of(256, 384);
+
+    private static final AttributeKey<TlsFiles> SOURCE = AttributeKey.valueOf("dotkv-tls-files");
+
+    public static TlsFiles read(Path folder) throws IOException {
+        List<X509Certificate> roots = PemFiles.certificates(folder.resolve(ROOTS));
+        if (Files.notExists(folder.resolve(CERTIFICATE))) {
+            return new TlsFiles(roots, List.of(), Optional.empty());
+        }
+        List<X509Certificate> chain = PemFiles.certificates(folder.resolve(CERTIFICATE));
+        if (chain.getFirst().getPublicKey() instanceof ECPublicKey curve
+                && !CURVE_BITS.contains(curve.getParams().getOrder().bitLength())) {
+            throw new IOException(folder.resolve(CERTIFICATE)
+                    + " has a key on a curve that gRPC does not offer in its handshakes; use P-256, P-384 or RSA");
+        }
+        return new TlsFiles(roots, chain, Optional.of(PemFiles.key(folder.resolve(KEY), chain.getFirst())));
+    }
+
+    /** The content of the files, to tell whether they have changed. */
+    public static String texts(Path folder) throws IOException {
+        String roots = PemFiles.read(folder.resolve(ROOTS));
+        return Files.notExists(folder.resolve(CERTIFICATE))
+                ? roots
+                : roots + PemFiles.read(folder.resolve(CERTIFICATE)) + PemFiles.read(folder.resolve(KEY));
+    }
+
+    /** Writes a folder. Roots that it has stay trusted, so that an authority can be replaced step by step. */
+    public static void write(Path folder, String roots, String certificate, PrivateKey key) throws IOException {
+        String before = Files.exists(folder.resolve(ROOTS)) ? PemFiles.read(folder.resolve(ROOTS)) : "";
+        PemFiles.write(folder.resolve(ROOTS), before.contains(roots) ? before : roots + before);
+        PemFiles.write(folder.resolve(KEY), PemFiles.text(key));
+        PemFiles.write(folder.resolve(CERTIFICATE), certificate);
+    }
+
+    /** The chain of the other side, with the authorities that the context of the handshake trusts. */
+    public static CertificateChain peerOf(SslContext context, SSLSession session) {
+        try {
+            return CertificateChain.of(
+                    Stream.of(session.getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList(),
+                    context.attributes().attr(SOURCE).get());
+        } catch (SSLPeerUnverifiedException none) {
+            return CertificateChain.NONE;
+        }
+    }
+
+    /** Whether a handshake would accept this chain now. */
+    boolean trusts(List<X509Certificate> other) {
+        try {
+            trust().checkClientTrusted(other.toArray(X509Certificate[]::new), "UNKNOWN");
+            return true;
+        } catch (CertificateException | IOException refused) {
+            return false;
+        }
+    }
+
+    Optional<CertificateName> name() {
+        return chain.stream().findFirst().flatMap(CertificateName::of);
+    }
+
+    /** When the own certificate or one of its issuers expires. */
+    Instant expiresAt() {
+        Optional<Instant> ofRoot = roots.stream()
+                .filter(root ->
+                        root.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()))
+                .map(root -> root.getNotAfter().toInstant())
+                .max(Comparator.naturalOrder());
+        return Stream.concat(chain.stream().map(each -> each.getNotAfter().toInstant()), ofRoot.stream())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** For the connections of a client, which checks the host name too. */
+    public SslContext clientContext() throws IOException {
+        return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), true));
+    }
+
+    /** For connections between nodes. These reach their seeds by IP address, so only the URI name counts. */
+    SslContext peerContext() throws IOException {
+        return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), false));
+    }
+
+    private SslContext connecting(ServerCheck check) throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient().trustManager(check);
+        key.ifPresent(own -> builder.keyManager(own, chain));
+        return build(builder);
+    }
+
+    /** For the port of a node. Clients with a token need no certificate. */
+    SslContext serverContext() throws IOException {
+        return build(SslContextBuilder.forServer(key.orElseThrow(), chain)
+                .trustManager(trust())
+                .clientAuth(ClientAuth.OPTIONAL));
+    }
+
+    /** For a port that speaks HTTP/1.1. */
+    SslContext httpContext() throws IOException {
+        return SslContextBuilder.forServer(key.orElseThrow(), chain)
+                .protocols(PROTOCOLS)
+                .ciphers(SUITES, SupportedCipherSuiteFilter.INSTANCE)
+                .build();
+    }
+
+    private SslContext build(SslContextBuilder builder) throws IOException {
+        SslContext context = GrpcSslContexts.configure(builder)
+                .protocols(PROTOCOLS)
+                .ciphers(SUITES, SupportedCipherSuiteFilter.INSTANCE)
+                .build();
+        context.attributes().attr(SOURCE).set(this);
+        return context;
+    }
+
+    X509ExtendedTrustManager trust() throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate root : roots) {
+                store.setCertificateEntry(Integer.toString(store.size()), root);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the certificates in " + ROOTS + " cannot be used", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "certificates of " + name();
+    }
+}

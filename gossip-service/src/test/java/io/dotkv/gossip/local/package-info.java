@@ -1,0 +1,4 @@
+@NullMarked
+package io.dotkv.gossip.local;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.dotkv.gossip;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The commands of {@code dotkv cluster}: nodes, status, layout, converge, plan, rebalance, replicas, leave and remove,
- * with the reports that they print.
- */
-@NullMarked
-package io.dotkv.launcher.cli.cluster;
-
-import org.jspecify.annotations.NullMarked;

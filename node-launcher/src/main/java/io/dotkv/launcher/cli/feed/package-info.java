@@ -1,5 +1,0 @@
-/** The commands for change feeds and the history of keys. */
-@NullMarked
-package io.dotkv.launcher.cli.feed;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The output formats of commands: tables, JSON, progress, errors and exit codes. */
-@NullMarked
-package io.dotkv.launcher.cli.format;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands for certificates, users, roles and tokens. */
-@NullMarked
-package io.dotkv.launcher.cli.security;
-
-import org.jspecify.annotations.NullMarked;

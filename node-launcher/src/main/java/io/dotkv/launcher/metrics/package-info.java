@@ -1,8 +1,0 @@
-/**
- * The metrics of a node; {@code docs/metrics.md} lists them. {@code NodeMetrics} connects the layers to
- * {@code Metrics}, which defines instruments of OpenTelemetry. {@code MetricsExporters} sends them out.
- */
-@NullMarked
-package io.dotkv.launcher.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.dotkv.launcher.node;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.server.limits.MemoryPlan;
+import io.dotkv.server.limits.OwnMemory;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options for the memory of a node. */
+public final class MemoryOptions {
+    private static final int MIB = 1 << 20;
+
+    @Option(
+            names = "--memory-mib",
+            paramLabel = "MIB",
+            description =
+                    "Memory limit of the process in MiB, heap included; at least 512, more with larger "
+                            + "values. Default: the container's limit or a quarter of the machine, at most 1024, or what the other options need.")
+    private @Nullable Integer memoryMib;
+
+    @Option(
+            names = "--block-cache-mib",
+            paramLabel = "MIB",
+            description = "Part of it for the block cache, in MiB. Default: the remainder.")
+    private @Nullable Integer blockCacheMib;
+
+    @Option(
+            names = "--memtable-mib",
+            paramLabel = "MIB",
+            description = "Part of it for write buffers (memtables), in MiB. Default: a twelfth, at most 256.")
+    private @Nullable Integer memtableMib;
+
+    /** The plan that the options make, or a usage error when the parts do not fit. */
+    public MemoryPlan plan(int maxValueBytes) {
+        MemoryPlan.Wishes wishes = new MemoryPlan.Wishes(
+                bytes("--memory-mib", memoryMib),
+                bytes("--block-cache-mib", blockCacheMib),
+                bytes("--memtable-mib", memtableMib));
+        return MemoryPlan.of(
+                wishes,
+                OwnMemory.usual(),
+                OwnMemory.total(),
+                Runtime.getRuntime().maxMemory(),
+                maxValueBytes);
+    }
+
+    private Optional<Long> bytes(String option, @Nullable Integer mib) {
+        refuse(mib != null && mib < 1, option + " takes 1 or more");
+        return Optional.ofNullable(mib).map(given -> (long) given * MIB);
+    }
+}

@@ -1,5 +1,0 @@
-/** The memory plan of a node, and the limits that it enforces. */
-@NullMarked
-package io.dotkv.launcher.node.limits;
-
-import org.jspecify.annotations.NullMarked;

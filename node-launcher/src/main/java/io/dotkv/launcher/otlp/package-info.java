@@ -1,5 +1,0 @@
-/** What the exporters of metrics and of spans share: their receiver, and how they name this process. */
-@NullMarked
-package io.dotkv.launcher.otlp;
-
-import org.jspecify.annotations.NullMarked;

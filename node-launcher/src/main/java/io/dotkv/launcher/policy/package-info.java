@@ -1,5 +1,0 @@
-/** The access policy of a cluster: users, roles and tokens, their changes, and its place in the cluster register. */
-@NullMarked
-package io.dotkv.launcher.policy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Authentication, authorization, limits of users and the audit log of a node.
- * {@link io.dotkv.launcher.security.NodeSecurity} puts them together. Each call is a {@code GuardedCall}: the
- * {@code Authenticator} finds its {@code Caller}, and the {@code AccessTable} says what that needs.
- */
-@NullMarked
-package io.dotkv.launcher.security;
-
-import org.jspecify.annotations.NullMarked;

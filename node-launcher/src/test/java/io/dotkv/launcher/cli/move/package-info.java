@@ -1,4 +1,0 @@
-@NullMarked
-package io.dotkv.launcher.cli.move;
-
-import org.jspecify.annotations.NullMarked;

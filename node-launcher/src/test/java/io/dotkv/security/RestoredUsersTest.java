@@ -1,0 +1,167 @@
+package io.dotkv.security;
+
+import static io.dotkv.security.GuardedNode.whoAmI;
+import static io.dotkv.security.TestIssuer.pem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.cli.backup.files.BackupStore;
+import io.dotkv.launcher.Run;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.BeginRestoreRequest;
+import io.dotkv.proto.backup.v1.BeginRestoreResponse;
+import io.dotkv.proto.backup.v1.DescribeSourceRequest;
+import io.dotkv.proto.backup.v1.DescribeSourceResponse;
+import io.dotkv.proto.security.v1.GetPolicyRequest;
+import io.dotkv.proto.security.v1.Grant;
+import io.dotkv.proto.security.v1.Limits;
+import io.dotkv.proto.security.v1.Policy;
+import io.dotkv.proto.security.v1.Revocation;
+import io.dotkv.proto.security.v1.Role;
+import io.dotkv.proto.security.v1.SecurityServiceGrpc;
+import io.dotkv.proto.security.v1.Token;
+import io.dotkv.proto.security.v1.User;
+import io.dotkv.tls.Secrets;
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of a cluster without partitions. To lose the cluster is to replace its policy. */
+@Tag("integration")
+final class RestoredUsersTest {
+    private static final User OPERATOR = user("operator", Role.OPERATE, "");
+    private static final User WEB = user("web", Role.READ, "shop/").toBuilder()
+            .setLimits(Limits.newBuilder().setRequestsPerSecond(1000))
+            .build();
+
+    private final AtomicInteger restores = new AtomicInteger();
+    private final Path folder;
+
+    @AutoClose
+    private final GuardedNode node;
+
+    RestoredUsersTest(@TempDir Path folder) throws Exception {
+        this.folder = folder;
+        TestIssuer root = TestIssuer.root("root", 1);
+        root.issue("node/n1", 0x10).writeTo(folder.resolve("n1"), pem(root));
+        root.issue("user/operator", 0x11).writeTo(folder.resolve("operator"), pem(root));
+        root.issue("user/web", 0x12).writeTo(folder.resolve("web"), pem(root));
+        root.issue("user/web", 0x13).writeTo(folder.resolve("revoked"), pem(root));
+        node = new GuardedNode(folder, "", new NoPartitions());
+    }
+
+    private final class NoPartitions extends BackupServiceGrpc.BackupServiceImplBase {
+        @Override
+        public void describeSource(DescribeSourceRequest request, StreamObserver<DescribeSourceResponse> out) {
+            out.onNext(DescribeSourceResponse.newBuilder().setClusterId("old").build());
+            out.onCompleted();
+        }
+
+        @Override
+        public void beginRestore(BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> out) {
+            restores.incrementAndGet();
+            out.onNext(BeginRestoreResponse.newBuilder().setClusterId("new").build());
+            out.onCompleted();
+        }
+    }
+
+    private static User user(String name, Role role, String prefix) {
+        return User.newBuilder()
+                .setName(name)
+                .addGrants(Grant.newBuilder().setRole(role).setPrefix(prefix))
+                .setLimits(Limits.getDefaultInstance())
+                .build();
+    }
+
+    private void backUpAndLose(Policy.Builder policy) {
+        node.cluster.store(policy.addUsers(OPERATOR).build());
+        node.run(0, "backup create ~/backups --certs ~/operator");
+        node.cluster.store(Policy.getDefaultInstance());
+    }
+
+    private Policy policy() throws IOException {
+        return SecurityServiceGrpc.newBlockingStub(node.connect("n1", ""))
+                .withDeadlineAfter(GuardedNode.PATIENCE)
+                .getPolicy(GetPolicyRequest.getDefaultInstance())
+                .getPolicy();
+    }
+
+    @Test
+    void usersComeBackOnRequestWithTheirRevocationsAndWithoutTokens() throws IOException {
+        backUpAndLose(Policy.newBuilder()
+                .addUsers(WEB)
+                .addTokens(Token.newBuilder().setUser("web").setSha256(Secrets.hash("secret")))
+                .addRevokedCertificates("13")
+                .addRevocations(Revocation.newBuilder().setSerial("13").setIssuer("CN=root")));
+        assertThat(BackupStore.open(folder.resolve("backups"))
+                        .backup(0)
+                        .manifest()
+                        .getPolicy()
+                        .getTokensList())
+                .isEmpty();
+        node.manage("restore ~/backups");
+        assertThat(policy().getUsersList()).isEmpty();
+
+        assertThat(node.manage("restore ~/backups --users")).containsPattern("users +2");
+
+        assertThat(policy().getUsersList()).containsExactly(OPERATOR, WEB);
+        assertThat(whoAmI(node.connect("web", ""))).isEqualTo("user web");
+        assertThat(whoAmI(node.connect("revoked", ""))).isEqualTo("CERTIFICATE_REVOKED");
+    }
+
+    @Test
+    void anyNumberOfUsersIsAddedAndThoseThatExistStay() throws IOException {
+        Policy.Builder many = Policy.newBuilder().addUsers(WEB);
+        for (int number = 0; number < 400; number++) {
+            many.addUsers(user("user-" + number, Role.WRITE, ""));
+        }
+        backUpAndLose(many);
+        User newer = user("web", Role.WRITE, "cart/");
+        node.cluster.store(Policy.newBuilder().addUsers(newer).build());
+
+        Run run = node.run(0, "restore ~/backups --users --mode overwrite --certs ~/n1");
+
+        assertThat(run.err()).contains("other roles or limits", "web");
+        assertThat(policy().getUsersList()).hasSize(402).contains(newer);
+    }
+
+    @Test
+    void aRevocationThatWouldCutOffANodeIsRefusedBeforeAnythingIsRestored() throws IOException {
+        backUpAndLose(Policy.newBuilder()
+                .addRevokedCertificates("10")
+                .addRevocations(Revocation.newBuilder().setSerial("10").setIssuer("CN=other")));
+        node.otherMembers.add("silent");
+
+        assertThat(node.run(6, "restore ~/backups --users --certs ~/n1").err()).contains("would cut off n1");
+
+        assertThat(restores).hasValue(0);
+        assertThat(policy().getUsersList()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatCannotExportUsersIsBackedUpWithoutThem() throws IOException {
+        Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
+                .addService(new NoPartitions())
+                .build()
+                .start();
+        try {
+            Run run = Run.of("backup", "create", folder + "/backups", "-e", "127.0.0.1:" + older.getPort());
+            assertThat(run.err()).contains("has no users");
+            assertThat(run.exitCode()).isZero();
+        } finally {
+            older.shutdownNow();
+        }
+
+        assertThat(node.run(6, "restore ~/backups --users --certs ~/n1").err()).contains("has no users");
+
+        assertThat(restores).hasValue(0);
+    }
+}

@@ -1,0 +1,128 @@
+package io.dotkv.telemetry.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dotkv.launcher.Run;
+import io.dotkv.tls.NodeCertificates;
+import io.dotkv.tls.TlsFiles;
+import io.dotkv.wire.HostPort;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class MetricsServerTest {
+    private static final String SCRAPE = "GET /metrics HTTP/1.1\r\n\r\n";
+    private static final Duration LONG = Duration.ofHours(1);
+
+    private static MetricsServer server(int port, Optional<Supplier<SslContext>> tls, Duration lifetime)
+            throws IOException {
+        return new MetricsServer(
+                new HostPort("127.0.0.1", port), tls, lifetime, () -> "a 1\n".getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Socket connect(MetricsServer server) throws IOException {
+        return new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port());
+    }
+
+    /** All that arrives until the server closes the connection. */
+    private static String answer(Socket socket, String request) throws IOException {
+        try (socket) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void aConnectionGetsOneAnswerAndOnlyAScrapeGetsMetrics() throws IOException {
+        try (MetricsServer server = server(0, Optional.empty(), LONG)) {
+            assertThat(answer(connect(server), SCRAPE + SCRAPE))
+                    .containsOnlyOnce("200 OK")
+                    .endsWith("a 1\n");
+            assertThat(answer(connect(server), "GET / HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 404");
+            assertThat(answer(connect(server), "PUT /metrics HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 405");
+            assertThat(answer(connect(server), "GET /metrics HTTP/1.1\r\nx: " + "y".repeat(9_000)))
+                    .startsWith("HTTP/1.1 400");
+        }
+    }
+
+    @Test
+    void idleConnectionsMakeRoomForAScrape() throws IOException {
+        List<Socket> idle = new ArrayList<>();
+        try (MetricsServer server = server(0, Optional.empty(), LONG)) {
+            while (idle.size() < MetricsServer.MAX_CONNECTIONS) {
+                idle.add(connect(server));
+            }
+
+            assertThat(answer(connect(server), SCRAPE)).endsWith("a 1\n");
+            assertThat(answer(idle.getFirst(), "")).isEmpty();
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void aSilentConnectionIsClosed() throws IOException {
+        try (MetricsServer server = server(0, Optional.empty(), Duration.ofMillis(50))) {
+            assertThat(answer(connect(server), "")).isEmpty();
+        }
+    }
+
+    @Test
+    void aPortInUseIsExplained() throws IOException {
+        try (MetricsServer first = server(0, Optional.empty(), LONG)) {
+            assertThatThrownBy(() -> server(first.port(), Optional.empty(), LONG))
+                    .hasMessageContainingAll("127.0.0.1:" + first.port(), "--metrics");
+        }
+    }
+
+    @Test
+    void withTlsPlainTextAndWeakSuitesAreRefused(@TempDir Path folder) throws Exception {
+        run("cert", "create-ca", folder + "/ca", "--cluster=test");
+        run("cert", "create-node", "n1", "--ca=" + folder + "/ca", "--host=localhost", "--out=" + folder + "/n1");
+        NodeCertificates own = new NodeCertificates(folder.resolve("n1"), _ -> false);
+        SSLContext tls = trusting(TlsFiles.read(folder.resolve("n1")));
+        try (MetricsServer server = server(0, Optional.of(own::http), LONG)) {
+            assertThat(answer(tls.getSocketFactory().createSocket("127.0.0.1", server.port()), SCRAPE))
+                    .endsWith("a 1\n");
+            assertThat(answer(connect(server), SCRAPE)).doesNotContain("HTTP");
+            SSLSocket weak = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", server.port());
+            weak.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"});
+            assertThatThrownBy(() -> answer(weak, SCRAPE)).isInstanceOf(IOException.class);
+        }
+    }
+
+    private static void run(String... words) {
+        assertThat(Run.of(words).exitCode()).isZero();
+    }
+
+    private static SSLContext trusting(TlsFiles files) throws Exception {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        store.setCertificateEntry("root", files.roots().getFirst());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+}

@@ -1,0 +1,98 @@
+package io.dotkv.security;
+
+import com.google.rpc.Code;
+import io.dotkv.proto.security.v1.User;
+import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.tls.DeniedException;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a {@link GuardedCall} of each call to a node with certificates, and checks the open ones again. Any thread. */
+final class AccessControl implements ServerInterceptor {
+    private final AccessTable table;
+    private final Authenticator authenticator;
+    private final AuditTrail audit;
+    private final BooleanSupplier isOpen;
+    private final Set<GuardedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+    private final Map<String, UserQuota> quotas = new ConcurrentHashMap<>();
+    private final long userBytes;
+
+    /**
+     * @param isOpen whether callers without credentials may do everything
+     * @param userBytes the default limit of a user
+     */
+    AccessControl(
+            AccessTable table, Authenticator authenticator, AuditTrail audit, BooleanSupplier isOpen, long userBytes) {
+        this.table = table;
+        this.authenticator = authenticator;
+        this.audit = audit;
+        this.isOpen = isOpen;
+        this.userBytes = userBytes;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        GuardedCall<Q, R> guarded =
+                new GuardedCall<>(call, this, table.of(call.getMethodDescriptor()), headers.get(Authenticator.HEADER));
+        calls.add(guarded);
+        Context.current()
+                .addListener(
+                        _ -> {
+                            calls.remove(guarded);
+                            guarded.ended();
+                        },
+                        Runnable::run);
+        return guarded.start(headers, next);
+    }
+
+    /** The caller, or a {@link DeniedException}. */
+    Caller identify(OpenConnection connection, @Nullable String authorization) {
+        if (!connection.isEncrypted() && !isOpen()) {
+            // A node that has connected before security was enabled comes back with TLS.
+            connection.leaveSoon();
+            throw new DeniedException(
+                    Code.UNAUTHENTICATED,
+                    "TLS_REQUIRED",
+                    "This node requires TLS. Use dotkv with --certs, or grpcurl with -cacert.");
+        }
+        return authenticator.identify(connection, authorization);
+    }
+
+    /** Whether this is the secret of a token. Strangers must not fill the log of calls. */
+    boolean knows(String secret) {
+        return authenticator.knows(secret);
+    }
+
+    boolean isOpen() {
+        return isOpen.getAsBoolean();
+    }
+
+    AuditTrail audit() {
+        return audit;
+    }
+
+    UserQuota quotaOf(User user) {
+        return quotas.computeIfAbsent(user.getName(), _ -> new UserQuota(userBytes, System.nanoTime()));
+    }
+
+    /** Once a second. */
+    void tick() {
+        audit.tick();
+        calls.forEach(GuardedCall::abortIfStalled);
+        recheck();
+    }
+
+    /** Ends the open calls that have lost their role or their credentials. */
+    void recheck() {
+        calls.forEach(GuardedCall::recheck);
+    }
+}

@@ -1,0 +1,89 @@
+package io.dotkv.security;
+
+import com.google.protobuf.ByteString;
+import com.google.rpc.Code;
+import io.dotkv.proto.security.v1.Grant;
+import io.dotkv.proto.security.v1.Role;
+import io.dotkv.proto.security.v1.User;
+import io.dotkv.tls.DeniedException;
+import io.grpc.Context;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who makes a call. Immutable.
+ *
+ * @param user the name, and the roles and limits of a user
+ */
+record Caller(Kind kind, User user) {
+    static final Caller ANONYMOUS = new Caller(Kind.ANONYMOUS, User.getDefaultInstance());
+
+    /** The caller of the current call. */
+    static final Context.Key<Caller> KEY = Context.keyWithDefault("dotkv-caller", ANONYMOUS);
+
+    /** How much is known of a caller. */
+    enum Kind {
+        ANONYMOUS,
+        USER,
+        NODE
+    }
+
+    static Caller node(String name) {
+        return new Caller(Kind.NODE, User.newBuilder().setName(name).build());
+    }
+
+    /** Whether it has this level for a key, or for all keys of a prefix; without one, for some key. */
+    boolean has(AccessLevel level, @Nullable ByteString key) {
+        if (kind == Kind.NODE || level == AccessLevel.ANYONE || (kind == Kind.USER && level == AccessLevel.USER)) {
+            return true;
+        }
+        for (Grant grant : user.getGrantsList()) {
+            if (gives(grant.getRole(), level) && (key == null || key.startsWith(grant.getPrefixBytes()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean gives(Role role, AccessLevel level) {
+        return switch (role) {
+            case ADMIN -> level != AccessLevel.NODE;
+            case OPERATE -> level == AccessLevel.OPERATE;
+            case READ -> level == AccessLevel.READ;
+            case WRITE -> level == AccessLevel.WRITE;
+            case READ_WRITE -> level == AccessLevel.READ || level == AccessLevel.WRITE;
+            case ROLE_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
+    }
+
+    /** Refuses unless it {@link #has} the level. */
+    void require(AccessLevel level, @Nullable ByteString key) {
+        if (has(level, key)) {
+            return;
+        }
+        if (kind == Kind.ANONYMOUS) {
+            throw new DeniedException(
+                    Code.UNAUTHENTICATED,
+                    "NO_CREDENTIALS",
+                    "This node requires a client certificate, or a token in the header \"authorization: Bearer TOKEN\".");
+        }
+        if (level == AccessLevel.NODE) {
+            throw new DeniedException(
+                    Code.PERMISSION_DENIED,
+                    "NODES_ONLY",
+                    "Only nodes may call this rpc, and the caller is " + this + ".");
+        }
+        String where = key == null
+                ? ""
+                : key.isEmpty() ? " for all keys; name a prefix" : " for \"" + AuditLog.text(key) + "\"";
+        throw new DeniedException(
+                Code.PERMISSION_DENIED,
+                "ROLE_MISSING",
+                "User " + user.getName() + " lacks the role " + level + where + ".");
+    }
+
+    @Override
+    public String toString() {
+        return (kind.name().toLowerCase(Locale.ROOT) + " " + user.getName()).strip();
+    }
+}

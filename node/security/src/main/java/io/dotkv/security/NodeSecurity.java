@@ -1,0 +1,217 @@
+package io.dotkv.security;
+
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.kernel.system.DurableFile;
+import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.security.policy.PolicyRegister;
+import io.dotkv.server.Guard;
+import io.dotkv.server.limits.RequestSize;
+import io.dotkv.tls.CertificateAuthority;
+import io.dotkv.tls.NodeCertificates;
+import io.dotkv.tls.PeerNegotiator;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The security of one process: its certificates, and the checks of its calls. Without certificates, calls are not
+ * checked. Any thread.
+ */
+public final class NodeSecurity implements Guard, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+    private static final int CONNECTIONS_PER_ADDRESS = 1000;
+
+    private final SecurityOptions options;
+    private final AccessTable table;
+    private final PolicyRegister register = new PolicyRegister();
+    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().daemon().name("dotkv-security").factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private Optional<NodeCertificates> certificates = Optional.empty();
+    private Optional<CertificateAuthority> authority = Optional.empty();
+    private Optional<AccessControl> control = Optional.empty();
+    private volatile boolean isOpen = true;
+
+    private NodeSecurity(SecurityOptions options) {
+        this.options = options;
+        table = new AccessTable(options.health.level, options.reflection.level);
+    }
+
+    /** That of a node on loopback without options. */
+    public static NodeSecurity none() {
+        return new NodeSecurity(new SecurityOptions());
+    }
+
+    /**
+     * Reads the files that the options name.
+     *
+     * @param userBytes how many bytes a user may have in flight by default
+     */
+    public static NodeSecurity open(SecurityOptions options, Path data, long userBytes) throws IOException {
+        NodeSecurity security = new NodeSecurity(options);
+        if (options.certs != null) {
+            security.protect(options.certs, data, userBytes);
+        } else if (!options.isInsecure && Files.exists(markIn(data))) {
+            throw new IOException("security is enabled in its cluster, so it needs --certs");
+        }
+        if (security.protection() == Protection.INSECURE) {
+            LOG.warn(
+                    "INSECURE: everybody who reaches this node can read, change and delete all data, and can act as a node. Traffic can be read on the network. See docs/security.md.");
+        }
+        if (options.jwtNamesAnyUser()) {
+            LOG.warn(
+                    "The subject of a JWT can name any user, also an admin. Keep the users of the issuer apart with --jwt-user-prefix. See docs/security.md.");
+        }
+        return security;
+    }
+
+    /** Keeps a restarted node closed until it has learned the policy. */
+    private static Path markIn(Path data) {
+        return data.resolve("security-enabled");
+    }
+
+    private void protect(Path folder, Path data, long userBytes) throws IOException {
+        Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register);
+        NodeCertificates own = new NodeCertificates(folder, revoked::refuses);
+        String cluster = own.name().cluster();
+        Optional<JwtVerifier> jwt = options.jwtKeys == null
+                ? Optional.empty()
+                : Optional.of(new JwtVerifier(
+                        options.jwtKeys, options.jwtIssuer, Objects.requireNonNullElse(options.jwtAudience, cluster)));
+        authority =
+                options.authority == null ? Optional.empty() : Optional.of(new CertificateAuthority(options.authority));
+        AuditTrail audit = new AuditTrail(
+                Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
+        AccessControl checks = new AccessControl(
+                table,
+                new Authenticator(
+                        cluster, register, jwt, Objects.requireNonNullElse(options.jwtUserPrefix, ""), revoked),
+                audit,
+                () -> isOpen,
+                userBytes);
+        isOpen = options.isInsecure && Files.notExists(markIn(data));
+        certificates = Optional.of(own);
+        control = Optional.of(checks);
+        everySecond(() -> closeIfEnabled(markIn(data)));
+        everySecond(checks::tick);
+        register.onChange(() -> timer.execute(logged(checks::recheck)));
+        everySecond(revoked::save);
+        everySecond(own::reload);
+        jwt.ifPresent(verifier -> everySecond(verifier::reload));
+    }
+
+    private void everySecond(Runnable task) {
+        var _ = timer.scheduleWithFixedDelay(logged(task), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private static Runnable logged(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("unexpected error in a security check", e);
+            }
+        };
+    }
+
+    private void closeIfEnabled(Path mark) {
+        if (register.known().filter(policy -> policy.message().getEnabled()).isPresent() && Files.notExists(mark)) {
+            isOpen = false;
+            try {
+                new DurableFile(mark, 1).write(new byte[0]);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            LOG.info("Security is enabled: this node requires TLS and credentials.");
+        }
+    }
+
+    /** Applies the policy of this cluster from now on. */
+    public void follow(Cluster cluster) {
+        register.follow(cluster);
+    }
+
+    @Override
+    public ServerServiceDefinition guard(ServerServiceDefinition service) {
+        service.getMethods().forEach(method -> table.of(method.getMethodDescriptor()));
+        return control.map(checks -> ServerInterceptors.intercept(service, checks))
+                .orElse(service);
+    }
+
+    /** The requests of nodes and admins are not examined. */
+    @Override
+    public InputStream bounded(MethodDescriptor<?, ?> method, InputStream request, int maxBytes) {
+        AccessLevel level = table.of(method).level();
+        if (level == AccessLevel.NODE
+                || level == AccessLevel.ADMIN
+                || !(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema)) {
+            return request;
+        }
+        return RequestSize.checked(
+                request,
+                schema.getMethodDescriptor().getInputType(),
+                level == AccessLevel.ANYONE ? RequestSize.SMALL_BYTES : maxBytes);
+    }
+
+    /** The same builder of a channel to another node, with TLS if this one has certificates. */
+    public NettyChannelBuilder secure(NettyChannelBuilder builder) {
+        certificates.ifPresentOrElse(
+                own -> InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
+                        builder, () -> new PeerNegotiator(own, () -> isOpen)),
+                builder::usePlaintext);
+        return builder;
+    }
+
+    @Override
+    public BindableService service() {
+        return new SecurityGrpcService(register, certificates, authority, this::protection, options.jwtNamesAnyUser());
+    }
+
+    @Override
+    public Optional<NodeCertificates> certificates() {
+        return certificates;
+    }
+
+    public Protection protection() {
+        return !isOpen ? Protection.ENFORCED : options.isInsecure ? Protection.INSECURE : Protection.LOOPBACK;
+    }
+
+    @Override
+    public int connectionsPerAddress() {
+        return Objects.requireNonNullElse(
+                options.connectionsPerAddress, certificates.isPresent() ? CONNECTIONS_PER_ADDRESS : Integer.MAX_VALUE);
+    }
+
+    /** How many calls were denied since the start. */
+    public Map<String, Long> deniedByReason() {
+        return control.map(checks -> checks.audit().deniedByReason()).orElse(Map.of());
+    }
+
+    /** How many lines of the audit log were dropped since the start. */
+    public long droppedAuditLines() {
+        return control.map(checks -> checks.audit().dropped()).orElse(0L);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+        control.ifPresent(checks -> checks.audit().close());
+    }
+}

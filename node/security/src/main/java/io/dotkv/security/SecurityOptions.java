@@ -1,0 +1,158 @@
+package io.dotkv.security;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.tls.NodeCertificates;
+import io.dotkv.wire.HostPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a node for TLS, authentication, the audit log and connections. */
+public final class SecurityOptions {
+    /** Who may call a standard service. */
+    enum Audience {
+        ANYONE(AccessLevel.ANYONE),
+        USERS(AccessLevel.USER),
+        OPERATORS(AccessLevel.OPERATE);
+
+        final AccessLevel level;
+
+        Audience(AccessLevel level) {
+            this.level = level;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Option(
+            names = "--certs",
+            paramLabel = "FOLDER",
+            description =
+                    "Require TLS and credentials. The folder has ca.crt, tls.crt and tls.key, which are reloaded when they change. See dotkv cert.")
+    @Nullable
+    Path certs;
+
+    @Option(
+            names = "--insecure",
+            description =
+                    "Let everybody who reaches the port do everything, without TLS. Together with --certs: until dotkv security enable.")
+    boolean isInsecure;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FOLDER",
+            description = "Issue certificates for join tokens, with the key of the authority in this folder.")
+    @Nullable
+    Path authority;
+
+    @Option(
+            names = "--jwt-keys",
+            paramLabel = "FILE",
+            description = "Accept JWTs that a key of this JSON Web Key Set has signed. It is reloaded when it changes.")
+    @Nullable
+    Path jwtKeys;
+
+    @Option(names = "--jwt-issuer", paramLabel = "TEXT", description = "The claim iss that a JWT must have.")
+    String jwtIssuer = "";
+
+    @Option(
+            names = "--jwt-audience",
+            paramLabel = "TEXT",
+            description = "The claim aud that a JWT must have. Default: the cluster in the certificate.")
+    @Nullable
+    String jwtAudience;
+
+    @Option(
+            names = "--jwt-user-prefix",
+            paramLabel = "TEXT",
+            description =
+                    "The user of a JWT is this text and its subject, such as oidc:alice. Without one, the issuer can name any user, also an admin.")
+    @Nullable
+    String jwtUserPrefix;
+
+    @Option(
+            names = "--health-for",
+            paramLabel = "WHOM",
+            description = "Who may call the gRPC health service: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    Audience health = Audience.ANYONE;
+
+    @Option(
+            names = "--reflection-for",
+            paramLabel = "WHOM",
+            description = "Who may call gRPC reflection: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    Audience reflection = Audience.USERS;
+
+    @Option(
+            names = "--audit-log",
+            paramLabel = "FOLDER",
+            description = "Folder of the audit log. Default: audit in the data folder.")
+    @Nullable
+    Path auditFolder;
+
+    @Option(
+            names = "--audit-writes",
+            paramLabel = "PREFIX",
+            description = "Record who writes the keys with this prefix. May be repeated.")
+    List<String> auditedPrefixes = new ArrayList<>();
+
+    @Option(
+            names = "--max-connections-per-address",
+            paramLabel = "COUNT",
+            description =
+                    "Maximum number of connections from one IP address. Default: 1000 with --certs, else no limit.")
+    @Nullable
+    Integer connectionsPerAddress;
+
+    /** Whether nobody has chosen how the subjects of JWTs are kept apart from other users. */
+    boolean jwtNamesAnyUser() {
+        return jwtKeys != null && jwtUserPrefix == null;
+    }
+
+    /** The name of the node in its certificate. */
+    public Optional<String> nodeName() {
+        try {
+            return certs == null
+                    ? Optional.empty()
+                    : Optional.of(NodeCertificates.nameIn(certs).name());
+        } catch (IOException e) {
+            throw new UsageException("--certs: " + e.getMessage());
+        }
+    }
+
+    /** These options, or a usage error if they do not fit a node. */
+    public SecurityOptions checkedFor(String node, HostPort listen) {
+        InetAddress address = listen.socketAddress().getAddress();
+        refuse(
+                certs == null && !isInsecure && address != null && !address.isLoopbackAddress(),
+                "--listen " + listen
+                        + " can be reached from other machines. Add --certs FOLDER (see dotkv cert --help), or --insecure, which lets everybody read, change and delete all data");
+        refuse(
+                certs == null
+                        && (authority != null || jwtKeys != null || auditFolder != null || !auditedPrefixes.isEmpty()),
+                "--ca, --jwt-keys, --audit-log and --audit-writes need --certs");
+        refuse((jwtKeys == null) != jwtIssuer.isEmpty(), "--jwt-keys and --jwt-issuer need each other");
+        refuse(jwtKeys == null && jwtUserPrefix != null, "--jwt-user-prefix needs --jwt-keys");
+        refuse(
+                jwtUserPrefix != null && !jwtUserPrefix.matches("[A-Za-z0-9._@:/|-]{0,64}"),
+                "--jwt-user-prefix has at most 64 letters, digits and characters of ._-@:/|");
+        refuse(
+                connectionsPerAddress != null && connectionsPerAddress < 1,
+                "--max-connections-per-address takes 1 or more");
+        nodeName()
+                .ifPresent(name -> refuse(
+                        !name.equals(node),
+                        "this is node " + node + ", and the certificate in " + certs + " is that of node " + name));
+        return this;
+    }
+}

@@ -1,0 +1,61 @@
+package io.dotkv.security;
+
+import com.google.rpc.Code;
+import io.dotkv.proto.security.v1.User;
+import io.dotkv.tls.DeniedException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What one user consumes at this node. Any thread. */
+final class UserQuota {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private final long defaultBytes;
+    private final AtomicLong bytes = new AtomicLong();
+    private long freeAtNanos;
+
+    UserQuota(long defaultBytes, long nowNanos) {
+        this.defaultBytes = defaultBytes;
+        this.freeAtNanos = nowNanos;
+    }
+
+    /** Counts requests, or refuses them. Those of one second may come at once; a larger batch delays later requests. */
+    void takeRequests(User user, int requests, long nowNanos) {
+        int perSecond = user.getLimits().getRequestsPerSecond();
+        if (perSecond == 0) {
+            return;
+        }
+        synchronized (this) {
+            long ahead = Math.max(0, freeAtNanos - nowNanos);
+            if (ahead >= SECOND) {
+                throw new DeniedException(
+                        Code.RESOURCE_EXHAUSTED,
+                        "RATE_LIMITED",
+                        "User " + user.getName() + " exceeds its limit of " + perSecond
+                                + " requests per second. Retry later.",
+                        1 + TimeUnit.NANOSECONDS.toMillis(ahead - SECOND));
+            }
+            freeAtNanos = nowNanos + ahead + requests * SECOND / perSecond;
+        }
+    }
+
+    /** Counts bytes, or returns them if the number is negative. */
+    void addBytes(long more) {
+        bytes.addAndGet(more);
+    }
+
+    /** Refuses a call if the other calls of the user fill its limit. So a single message of any size passes. */
+    void requireRoom(User user, long ownBytes, Code code) {
+        long limit = user.getLimits().getBytesInFlight() == 0
+                ? defaultBytes
+                : user.getLimits().getBytesInFlight();
+        if (bytes.get() - ownBytes >= limit) {
+            throw new DeniedException(
+                    code,
+                    "TOO_MANY_BYTES",
+                    "User " + user.getName() + " exceeds its limit of " + limit
+                            + " bytes in flight. Retry with fewer concurrent calls.",
+                    200);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.dotkv.server;
+
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.system.SystemClock;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.server.connection.ConnectionGate;
+import io.dotkv.server.connection.Connections;
+import io.dotkv.server.connection.FileLimits;
+import io.dotkv.server.connection.PeerCalls;
+import io.dotkv.server.connection.PlainHttp;
+import io.dotkv.server.connection.ReflectingClients;
+import io.dotkv.server.connection.TurnedAway;
+import io.dotkv.server.limits.IncomingRequests;
+import io.dotkv.server.pause.Heartbeat;
+import io.dotkv.server.pause.HeldCalls;
+import io.dotkv.server.pause.ProcessPauses;
+import io.dotkv.server.pause.WatchedConnections;
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The gRPC server of a node: the services of its layers, the standard health service, and reflection. */
+public final class NodeServer {
+    /**
+     * The largest message that is taken. Replicas that cannot reach each other may each fill a key to its limit, which
+     * is 20 MiB at the most, so that the row of three replicas together fits.
+     */
+    public static final int MAX_MESSAGE_BYTES = 64 << 20;
+
+    private static final int MAX_METADATA_BYTES = 16 << 10;
+    private static final int STREAM_WINDOW_BYTES = 1 << 20;
+
+    /** A client that pings more often has its connection closed. */
+    private static final int PINGS_EVERY_SECONDS = 1;
+
+    private static final int MAX_CALLS_PER_CONNECTION = 10_000;
+    private static final int IDLE_MINUTES = 10;
+    private static final int RESET_WINDOW_SECONDS = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
+    private static final Set<String> FOR_CLIENTS = Set.of(
+            ReplicationServiceGrpc.SERVICE_NAME,
+            StrictServiceGrpc.SERVICE_NAME,
+            LockServiceGrpc.SERVICE_NAME,
+            BackupServiceGrpc.SERVICE_NAME,
+            FeedServiceGrpc.SERVICE_NAME);
+
+    private final HealthStatusManager health = new HealthStatusManager();
+    private final Connections connections;
+    private final Optional<Supplier<SslContext>> tls;
+    private final Clock clock = new SystemClock();
+    private final ProcessPauses pauses = new ProcessPauses(clock.monotonicNanos());
+    private final WatchedConnections watched = new WatchedConnections(pauses, clock);
+    private final Heartbeat heartbeat = new Heartbeat(pauses, clock, watched::checkAll);
+    private final List<String> names;
+    private final Server server;
+    private volatile boolean serving;
+
+    /** @param networkBytes of messages that come in or have not gone out; a part is left to streams and connections */
+    public NodeServer(
+            SocketAddress address,
+            EventLoops loops,
+            Guard security,
+            WireCompression compression,
+            long networkBytes,
+            List<BindableService> services,
+            List<ServerStreamTracer.Factory> tracers) {
+        this.connections = new Connections(
+                Connections.bound(FileLimits.ofProcess(), networkBytes),
+                security.connectionsPerAddress(),
+                System::nanoTime);
+        this.tls = security.certificates().map(own -> own::server);
+        this.names = services.stream()
+                .map(service -> service.bindService().getServiceDescriptor().getName())
+                .toList();
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
+                .bossEventLoopGroup(loops.workers())
+                .workerEventLoopGroup(loops.workers())
+                .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers(), networkBytes / 8))
+                .protocolNegotiator(watched)
+                .directExecutor()
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .maxInboundMetadataSize(MAX_METADATA_BYTES)
+                .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
+                .initialFlowControlWindow(STREAM_WINDOW_BYTES)
+                .permitKeepAliveTime(PINGS_EVERY_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
+                .keepAliveTime(IDLE_MINUTES, TimeUnit.MINUTES)
+                .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
+                .addStreamTracerFactory(new IncomingRequests(networkBytes / 3));
+        tracers.forEach(builder::addStreamTracerFactory);
+        compression.ofAnswers().forEach(builder::intercept);
+        ParsedRequests parsed = new ParsedRequests(networkBytes / 4, security);
+        ReflectingClients reflecting = new ReflectingClients();
+        Stream.of(
+                        health.getHealthService(),
+                        ProtoReflectionServiceV1.newInstance(),
+                        reflectionForOlderTools(),
+                        security.service())
+                .forEach(service -> builder.addService(
+                        parsed.of(security.guard(ServerInterceptors.intercept(service, reflecting)))));
+        HeldCalls held = new HeldCalls(watched);
+        for (BindableService service : services) {
+            ServerServiceDefinition definition = service.bindService();
+            boolean isForClients =
+                    FOR_CLIENTS.contains(definition.getServiceDescriptor().getName());
+            builder.addService(parsed.of(security.guard(ServerInterceptors.intercept(
+                    definition, isForClients ? List.of(reflecting, held) : List.of(new PeerCalls())))));
+        }
+        this.server = builder.build();
+        names.forEach(name -> health.setStatus(name, ServingStatus.SERVING));
+        setServing(false);
+    }
+
+    @SuppressWarnings("deprecation") // BloomRPC and older grpcurl know only v1alpha.
+    private static BindableService reflectionForOlderTools() {
+        return ProtoReflectionService.newInstance();
+    }
+
+    private ServerChannel guarded(ServerChannel channel, ScheduledExecutorService timer, long anonymousBytes) {
+        Executor inAMinute = task -> {
+            var _ = timer.schedule(task, 1, TimeUnit.MINUTES);
+        };
+        channel.pipeline()
+                .addLast(new ConnectionGate(
+                        connections,
+                        new TurnedAway(LOG::warn, inAMinute),
+                        new PlainHttp(() -> serving),
+                        tls,
+                        anonymousBytes));
+        return channel;
+    }
+
+    public void start() throws IOException {
+        server.start();
+    }
+
+    public int port() {
+        return server.getListenSockets().getFirst() instanceof InetSocketAddress address ? address.getPort() : 0;
+    }
+
+    /** Sets the health of the node as a whole and of its replication layer; the layers below serve from the start. */
+    public void setServing(boolean now) {
+        serving = now;
+        ServingStatus status = now ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+        health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
+        names.stream().filter(FOR_CLIENTS::contains).forEach(name -> health.setStatus(name, status));
+    }
+
+    /** Reports NOT_SERVING from now on, whatever is said later. */
+    public void leaveService() {
+        serving = false;
+        health.enterTerminalState();
+    }
+
+    /** Takes no new calls, gives those that run so long to end, then cuts them off. */
+    public void stop(long graceMillis) throws InterruptedException {
+        server.shutdown();
+        if (!server.awaitTermination(graceMillis, TimeUnit.MILLISECONDS)) {
+            server.shutdownNow();
+            server.awaitTermination(1, TimeUnit.SECONDS);
+        }
+        heartbeat.close();
+    }
+}

@@ -1,0 +1,70 @@
+package io.dotkv.server.connection;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler.Sharable;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Accepts or refuses each new connection before the server handles it. The first handler of its channel. */
+@Sharable
+public final class ConnectionGate extends ChannelInboundHandlerAdapter {
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final AnonymousBudget budget = new AnonymousBudget(System::nanoTime);
+    private final AnonymousMemory memory;
+    private final Optional<Supplier<SslContext>> tls;
+    private final Connections connections;
+    private final TurnedAway turnedAway;
+    private final PlainHttp plainHttp;
+
+    /**
+     * A gate to a port.
+     *
+     * @param turnedAway counts those that are refused
+     * @param plainHttp answers those that speak HTTP/1
+     * @param tls the newest certificates, if the node has any
+     * @param anonymousBytes of the buffers of all connections that have not authenticated
+     */
+    public ConnectionGate(
+            Connections connections,
+            TurnedAway turnedAway,
+            PlainHttp plainHttp,
+            Optional<Supplier<SslContext>> tls,
+            long anonymousBytes) {
+        this.memory = new AnonymousMemory(anonymousBytes);
+        this.tls = tls;
+        this.connections = connections;
+        this.turnedAway = turnedAway;
+        this.plainHttp = plainHttp;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+        Channel channel = (Channel) accepted;
+        Optional<OpenConnection> taken = isFlooding(channel) ? Optional.empty() : connections.take(channel);
+        if (taken.isEmpty()) {
+            turnedAway.count(TurnedAway.Reason.TOO_MANY, channel.remoteAddress());
+            channel.unsafe().closeForcibly();
+            return;
+        }
+        OpenConnection connection = taken.get();
+        channel.pipeline().addLast(connection, connections.onNoMemory());
+        if (tls.isPresent()) {
+            channel.pipeline().addLast(new AnonymousThrottle(budget, memory, connection));
+        } else {
+            connection.trust();
+        }
+        channel.pipeline().addLast(new FirstBytes(connection, tls, plainHttp, turnedAway));
+        context.fireChannelRead(accepted);
+    }
+
+    private boolean isFlooding(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress from
+                && budget.charge(from.getAddress(), 0) > MAX_WAIT_NANOS;
+    }
+}

@@ -1,0 +1,97 @@
+package io.dotkv.server.limits;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the bytes of partially received requests. The transport keeps them outside of the heap until a request is
+ * whole, and gives the sender its window back meanwhile; so many calls with large values at once would use up all
+ * memory. A single call for whose request there is no room is refused before anything is done. Streams are not: they
+ * bring one message after the other. Any thread.
+ */
+public final class IncomingRequests extends ServerStreamTracer.Factory {
+    private static final Context.Key<Incoming> OF_CALL = Context.key("dotkv-incoming");
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private final long maxBytes;
+    private final AtomicLong bytes = new AtomicLong();
+
+    public IncomingRequests(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        return new Incoming();
+    }
+
+    /**
+     * Has the present call refused when its request finds no room. Called when the call begins, on the transport's
+     * thread.
+     */
+    public static void onNoRoom(Runnable refusal) {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null) {
+            incoming.refusal = refusal;
+        }
+    }
+
+    /** Tells how many bytes arrive for the present call, piece by piece. Called like {@link #onNoRoom}. */
+    public static void onBytes(LongConsumer listener) {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null) {
+            incoming.listener = listener;
+        }
+    }
+
+    /** Tells the listener of the present call how much more its request takes when it is parsed. */
+    static void expanded(long more) {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null) {
+            incoming.listener.accept(more);
+        }
+    }
+
+    /** What has come in of the next message of one call. The transport's thread, but for the end. */
+    private final class Incoming extends ServerStreamTracer {
+        private final AtomicLong ofCall = new AtomicLong();
+        private volatile @Nullable Runnable refusal;
+        private LongConsumer listener = _ -> {};
+
+        @Override
+        public Context filterContext(Context context) {
+            return context.withValue(OF_CALL, this);
+        }
+
+        @Override
+        public void inboundWireSize(long more) {
+            long own = ofCall.addAndGet(more);
+            long all = bytes.addAndGet(more);
+            listener.accept(more);
+            Runnable refuse = refusal;
+            if (refuse != null && all > maxBytes && own > SMALL_BYTES && own < all) {
+                refusal = null;
+                refuse.run();
+            }
+        }
+
+        @Override
+        public void inboundMessageRead(int number, long wireBytes, long messageBytes) {
+            forget();
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            forget();
+        }
+
+        private void forget() {
+            bytes.addAndGet(-ofCall.getAndSet(0));
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.dotkv.server.limits;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.grpc.KnownLength;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * Checks a request before it is parsed. A few compressed kilobytes can be millions of fields, and each becomes an
+ * object.
+ */
+public final class RequestSize {
+    /** Smaller requests are not examined. */
+    public static final int SMALL_BYTES = 16 << 10;
+
+    /** About what a parsed field takes on the heap. */
+    public static final int FIELD_BYTES = 64;
+
+    private static final int MAX_FIELDS = 500_000;
+    private static final int MAX_DEPTH = 100;
+
+    /** An unknown field takes as much as so many known ones. */
+    private static final int UNKNOWN_FIELD = 10;
+
+    private int fields;
+
+    private RequestSize() {}
+
+    /**
+     * The same bytes, or RESOURCE_EXHAUSTED if they are more than {@code maxBytes} when unpacked, or have too many
+     * fields.
+     */
+    public static InputStream checked(InputStream request, Descriptor type, int maxBytes) {
+        try {
+            boolean isPlain = request instanceof KnownLength && request.markSupported();
+            InputStream bytes = isPlain ? request : new ByteArrayInputStream(request.readNBytes(maxBytes + 1));
+            int length = bytes.available();
+            if (length > maxBytes) {
+                throw new IOException("it has more than " + maxBytes + " bytes");
+            }
+            if (length > SMALL_BYTES) {
+                RequestSize size = new RequestSize();
+                bytes.mark(length);
+                size.count(CodedInputStream.newInstance(bytes), type, 0);
+                bytes.reset();
+                IncomingRequests.expanded((long) size.fields * FIELD_BYTES + (isPlain ? 0 : length));
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).asRuntimeException();
+        }
+    }
+
+    private void count(CodedInputStream in, Descriptor type, int depth) throws IOException {
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            int form = WireFormat.getTagWireType(tag);
+            fields += field == null ? UNKNOWN_FIELD : 1;
+            if (fields > MAX_FIELDS || depth > MAX_DEPTH || form == WireFormat.WIRETYPE_START_GROUP) {
+                throw new IOException("it has more than " + MAX_FIELDS + " fields, or is nested too deeply");
+            }
+            if (field != null
+                    && field.getType() == FieldDescriptor.Type.MESSAGE
+                    && form == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                count(in, field.getMessageType(), depth + 1);
+                in.popLimit(outer);
+            } else {
+                var _ = in.skipField(tag);
+            }
+        }
+    }
+}

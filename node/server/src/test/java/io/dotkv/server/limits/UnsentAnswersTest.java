@@ -1,0 +1,16 @@
+package io.dotkv.server.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UnsentAnswersTest {
+    @ParameterizedTest
+    @CsvSource({"PutMany,ABORTED", "DeleteMany,ABORTED", "GetMany,RESOURCE_EXHAUSTED"})
+    void aDroppedAnswerDoesNotClaimThatWritesWereNotApplied(String rpc, String code) {
+        assertThat(UnsentAnswers.refusal(ReplicationServiceGrpc.SERVICE_NAME + "/" + rpc))
+                .hasMessageStartingWith(code);
+    }
+}

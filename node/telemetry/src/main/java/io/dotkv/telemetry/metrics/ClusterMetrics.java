@@ -1,0 +1,132 @@
+package io.dotkv.telemetry.metrics;
+
+import com.google.common.collect.Maps;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterStatistics;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.cluster.local.LocalCluster;
+import io.dotkv.gossip.api.GossipStatistics;
+import io.dotkv.gossip.local.LocalGossip;
+import io.dotkv.kernel.NodeId;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** The metrics of the cluster and gossip layers. */
+final class ClusterMetrics {
+    private ClusterMetrics() {}
+
+    static void define(Metrics metrics, LocalGossip gossip) {
+        metrics.observe(
+                "gossip",
+                () -> Metrics.await(gossip.statistics()),
+                of -> of.whole()
+                        .gauge("dotkv.gossip.size", "By", "Size of the stored rumours.", GossipStatistics::storedBytes)
+                        .gauge("dotkv.gossip.hot_rumours", "", "Rumours that are being spread.", GossipStatistics::hot)
+                        .counter(
+                                "dotkv.gossip.dropped",
+                                "",
+                                "Rumours that were refused at a limit.",
+                                GossipStatistics::dropped));
+    }
+
+    static void define(Metrics metrics, LocalCluster cluster) {
+        Consumer<Health> events = metrics.counter(
+                "dotkv.cluster.member_events",
+                "",
+                "Times that a member was seen with a new health.",
+                "health",
+                Health.values());
+        Map<NodeId, Health> known = new HashMap<>();
+        var _ = cluster.watch(view -> {
+            known.keySet().removeIf(node -> view.member(node).isEmpty());
+            for (Member member : view.members()) {
+                if (known.put(member.node(), member.health()) != member.health()) {
+                    events.accept(member.health());
+                }
+            }
+        });
+        metrics.observe("cluster", () -> Metrics.await(cluster.statistics()), of -> {
+            membersAndRegister(of);
+            layout(of);
+        });
+    }
+
+    private static void membersAndRegister(SnapshotMetrics<ClusterStatistics> of) {
+        of.by("health", it -> Maps.toMap(List.of(Health.values()), health -> members(it.view(), health)))
+                .gauge("dotkv.cluster.members", "", "Members as this node sees them.", Long::doubleValue);
+        of.whole()
+                .gauge(
+                        "dotkv.cluster.local_health",
+                        "",
+                        "Lifeguard score; above 0 the node's own probes are failing.",
+                        ClusterStatistics::localHealth)
+                .counter("dotkv.register.rounds", "", "Ballots that this node began.", ClusterStatistics::rounds)
+                .counter(
+                        "dotkv.register.failed_rounds",
+                        "",
+                        "Ballots that were outbid or timed out.",
+                        ClusterStatistics::failedRounds)
+                .gauge(
+                        "dotkv.register.version",
+                        "",
+                        "Version of the agreed state that this node knows.",
+                        it -> state(it.view()).map(ClusterState::version).orElse(0L));
+    }
+
+    private static void layout(SnapshotMetrics<ClusterStatistics> of) {
+        of.by(
+                        "phase",
+                        it -> Maps.toMap(
+                                List.of(Placement.Phase.values()),
+                                phase -> partitions(it.view(), placement -> placement.phase() == phase)))
+                .gauge("dotkv.moves.partitions", "", "Partitions by the phase of their move.", Integer::doubleValue);
+        of.part(ClusterStatistics::view)
+                .gauge(
+                        "dotkv.cluster.partitions_degraded",
+                        "",
+                        "Partitions with a replica that is not alive.",
+                        ClusterMetrics::degraded)
+                .gauge(
+                        "dotkv.cluster.partitions_unavailable",
+                        "",
+                        "Partitions without a live majority of their replicas.",
+                        ClusterMetrics::unavailable);
+    }
+
+    private static int degraded(ClusterView view) {
+        BitSet living = view.living();
+        return partitions(view, placement -> !IntStream.of(placement.holders()).allMatch(living::get));
+    }
+
+    private static int unavailable(ClusterView view) {
+        BitSet living = view.living();
+        return partitions(
+                view,
+                placement -> !Placement.hasMajority(placement.current(), living::get)
+                        || !Placement.hasMajority(placement.next(), living::get));
+    }
+
+    private static long members(ClusterView view, Health health) {
+        return view.members().stream()
+                .filter(member -> member.health() == health)
+                .count();
+    }
+
+    private static int partitions(ClusterView view, Predicate<Placement> condition) {
+        return state(view).map(state -> state.layout().which(condition).size()).orElse(0);
+    }
+
+    private static Optional<ClusterState> state(ClusterView view) {
+        return view.agreement().map(Agreement::state);
+    }
+}

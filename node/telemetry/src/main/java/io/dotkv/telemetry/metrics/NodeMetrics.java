@@ -1,0 +1,192 @@
+package io.dotkv.telemetry.metrics;
+
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.ClusterTransport;
+import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.cluster.local.LocalCluster;
+import io.dotkv.gossip.local.LocalGossip;
+import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
+import io.dotkv.replication.api.Replication;
+import io.dotkv.replication.grpc.stream.StreamBudget;
+import io.dotkv.replication.local.LocalReplication;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.local.LocalStorage;
+import io.dotkv.telemetry.live.LogQueue;
+import io.dotkv.telemetry.otlp.OtelVariables;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerStreamTracer;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.opentelemetry.api.metrics.MeterProvider;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
+public final class NodeMetrics implements AutoCloseable {
+    private static final Pattern FOR_CLIENTS = Pattern.compile("dotkv[.](replication|strict|feed|backup)[.]");
+    private final @Nullable MetricsExporters exporters;
+    private @Nullable FailureMetrics failures;
+    private final Metrics metrics;
+
+    private volatile Map<Integer, String> names = Map.of();
+    private volatile Supplier<String> clusterId = () -> "";
+
+    /**
+     * Starts the exporters.
+     *
+     * @param tls with it, the port for Prometheus serves HTTPS; it is asked for each connection
+     * @throws IOException when that port cannot be opened
+     */
+    public NodeMetrics(MetricsSettings settings, String node, Optional<Supplier<SslContext>> tls) throws IOException {
+        OtelVariables variables = OtelVariables.ofProcess();
+        Optional<MetricsExporters.Push> push = variables
+                .target(OtelVariables.Signal.METRICS, settings.otlp())
+                .map(receiver ->
+                        new MetricsExporters.Push(receiver, variables.metricInterval(), () -> clusterId.get()));
+        exporters = settings.listen().isPresent() || push.isPresent()
+                ? new MetricsExporters(settings.listen(), push, node, tls)
+                : null;
+        metrics = new Metrics((exporters == null ? MeterProvider.noop() : exporters.provider()).get("io.dotkv"));
+        if (exporters != null) {
+            ProcessMetrics.define(metrics);
+        }
+    }
+
+    /** Sets who knows the id of the cluster. It is empty until the process has one. */
+    public void identify(Supplier<String> cluster) {
+        clusterId = cluster;
+    }
+
+    /** What the gRPC server needs to measure its calls. Call it once. */
+    public List<ServerStreamTracer.Factory> tracers() {
+        return exporters == null ? List.of() : List.of(new CallMetrics(metrics));
+    }
+
+    /** The same service, whose failures are counted if it is one for clients. */
+    public BindableService metered(BindableService service) {
+        if (exporters == null
+                || !FOR_CLIENTS
+                        .matcher(service.bindService().getServiceDescriptor().getName())
+                        .lookingAt()) {
+            return service;
+        }
+        FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
+        failures = shared;
+        if (service.bindService().getServiceDescriptor().getName().equals(LockServiceGrpc.SERVICE_NAME)) {
+            LockMetrics locks = new LockMetrics(metrics);
+            return () -> ServerInterceptors.intercept(service, shared, locks);
+        }
+        return () -> ServerInterceptors.intercept(service, shared);
+    }
+
+    public Engine metered(Engine engine) {
+        return exporters == null ? engine : new MeteredEngine(engine, metrics);
+    }
+
+    public ClusterTransport metered(ClusterTransport transport) {
+        return exporters == null ? transport : new MeteredTransport(transport, metrics);
+    }
+
+    public Replication metered(Replication replication) {
+        return exporters == null ? replication : new MeteredReplication(replication, metrics);
+    }
+
+    /** Observes the layers that run in this process. */
+    public void observe(
+            @Nullable LocalStorage storage,
+            @Nullable LocalGossip gossip,
+            @Nullable LocalCluster cluster,
+            @Nullable LocalReplication replication) {
+        if (exporters == null) {
+            return;
+        }
+        if (storage != null) {
+            StorageMetrics.define(metrics, storage, number -> names.getOrDefault(number, "#" + number));
+            StrictRowMetrics.define(metrics, storage);
+        }
+        if (gossip != null) {
+            ClusterMetrics.define(metrics, gossip);
+        }
+        if (cluster != null) {
+            ClusterMetrics.define(metrics, cluster);
+            var _ = cluster.watch(view -> view.agreement().ifPresent(this::learnNames));
+        }
+        if (replication != null) {
+            ReplicationMetrics.define(metrics, replication);
+        }
+    }
+
+    /** Observes how the process is protected. */
+    public void observe(NodeSecurity security) {
+        metrics.gauge(
+                "dotkv.security.insecure",
+                "",
+                "1 if the node needs no credentials because of --insecure, else 0.",
+                () -> security.protection() == Protection.INSECURE ? 1 : 0);
+        security.certificates()
+                .ifPresent(own -> metrics.gauge(
+                        "dotkv.security.certificate_remaining",
+                        "s",
+                        "Time until the certificate or one of its issuers expires.",
+                        () -> (double) Instant.now().until(own.expiresAt(), ChronoUnit.SECONDS)));
+        metrics.observe(
+                "security",
+                security::deniedByReason,
+                of -> of.by("reason", denied -> denied)
+                        .counter(
+                                "dotkv.security.denied",
+                                "",
+                                "Calls and operations that were denied.",
+                                Long::doubleValue));
+        metrics.counter("dotkv.security.audit_dropped", "", "Lines that the audit log has dropped.", () ->
+                (double) security.droppedAuditLines());
+    }
+
+    public void observe(StreamBudget streams) {
+        metrics.gauge(
+                "dotkv.server.unsent_streams",
+                "By",
+                "Large answers of watches and backups that clients have not received.",
+                () -> (double) streams.heldBytes());
+    }
+
+    public void observe(LogQueue log) {
+        metrics.counter("dotkv.log.dropped", "", "Lines that the log has dropped.", () -> (double) log.dropped());
+    }
+
+    /** A storage knows its peers by number only. */
+    private void learnNames(Agreement agreement) {
+        names = agreement.state().members().stream()
+                .collect(Collectors.toMap(
+                        RegisteredMember::number, member -> member.node().name()));
+    }
+
+    /** Counts what a canary finds. */
+    public Canary.Listener canary() {
+        return new Canary.Listener(
+                metrics.counter("dotkv.canary.checks", "", "Checks of the canary.", "outcome", Canary.Verdict.values()),
+                metrics.counter(
+                        "dotkv.canary.violations",
+                        "",
+                        "Reads of the canary that broke a guarantee.",
+                        "kind",
+                        Canary.Violation.values()));
+    }
+
+    @Override
+    public void close() {
+        if (exporters != null) {
+            exporters.close();
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.dotkv.telemetry.metrics;
+
+import com.google.common.collect.Maps;
+import io.dotkv.replication.api.ReplicationStatus;
+import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
+import io.dotkv.replication.api.ReplicationStatus.StreamStatus;
+import io.dotkv.replication.local.LocalReplication;
+import java.util.List;
+
+/** The metrics of the replication layer that its status has. */
+final class ReplicationMetrics {
+    private ReplicationMetrics() {}
+
+    static void define(Metrics metrics, LocalReplication replication) {
+        metrics.observe("replication", replication::status, of -> {
+            requests(of);
+            convergence(of);
+        });
+        metrics.observe("streams", replication::streams, ReplicationMetrics::streams);
+    }
+
+    private static void requests(SnapshotMetrics<ReplicationStatus> of) {
+        of.whole()
+                .gauge(
+                        "dotkv.server.ready",
+                        "",
+                        "1 while the node serves requests.",
+                        it -> it.ready() && it.assigned() ? 1 : 0)
+                .gauge(
+                        "dotkv.request.in_flight",
+                        "",
+                        "Operations that are being coordinated.",
+                        ReplicationStatus::inFlight)
+                .counter(
+                        "dotkv.replication.unconfirmed_writes",
+                        "",
+                        "Times that a replica did not confirm a write.",
+                        ReplicationStatus::writesUnconfirmed)
+                .counter(
+                        "dotkv.replication.read_repairs",
+                        "",
+                        "Read repairs that were sent.",
+                        ReplicationStatus::repairs)
+                .counter(
+                        "dotkv.replication.read_repairs_dropped",
+                        "",
+                        "Read repairs that were dropped at their limit.",
+                        ReplicationStatus::repairsDropped);
+    }
+
+    private static void convergence(SnapshotMetrics<ReplicationStatus> of) {
+        of.by("peer", it -> Maps.uniqueIndex(it.peers(), PeerStatus::node))
+                .counter("dotkv.pull.events", "", "Missing events that pulls brought.", PeerStatus::eventsPulled)
+                .counter("dotkv.pull.failures", "", "Pulls that failed.", PeerStatus::failures)
+                .gauge(
+                        "dotkv.pull.age",
+                        "s",
+                        "Time since the last complete pull.",
+                        it -> it.lastPulledNanos().isPresent()
+                                ? Metrics.secondsSince(it.lastPulledNanos().getAsLong())
+                                : Double.NaN);
+        of.part(ReplicationStatus::care)
+                .counter(
+                        "dotkv.scrub.partitions",
+                        "",
+                        "Partitions that were compared with other replicas.",
+                        ReplicationStatus.Care::partitionsScrubbed)
+                .counter(
+                        "dotkv.scrub.differences",
+                        "",
+                        "Values that differed although all checksums matched.",
+                        ReplicationStatus.Care::differences);
+    }
+
+    private static void streams(SnapshotMetrics<List<StreamStatus>> of) {
+        of.by("peer", all -> Maps.uniqueIndex(all, StreamStatus::node))
+                .gauge(
+                        "dotkv.stream.up",
+                        "",
+                        "1 while the storage of the peer is reachable.",
+                        it -> it.isReachable() ? 1 : 0)
+                .gauge(
+                        "dotkv.stream.pending_calls",
+                        "",
+                        "Calls that wait for an answer of the peer.",
+                        StreamStatus::unanswered);
+    }
+}

@@ -1,0 +1,66 @@
+package io.dotkv.telemetry.trace;
+
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.trace.Tracer;
+import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.live.LiveSettings;
+import io.dotkv.telemetry.live.LogLevels;
+import io.dotkv.telemetry.otlp.OtelVariables;
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.ServerInterceptors;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Tracing, the log of slow requests and the live settings of one process. */
+public final class Diagnostics implements AutoCloseable {
+    private final LiveSettings live = new LiveSettings();
+    private final NodeTracer tracer;
+    private final RequestInterceptor interceptor;
+    private final NodeGrpcService service;
+
+    /**
+     * @param storages the channel to the storage of a node, if that is in another process
+     * @param clusterId empty until the process has a cluster
+     */
+    public Diagnostics(
+            String node,
+            LiveOptions.Choice options,
+            Clock clock,
+            Function<String, Optional<Channel>> storages,
+            Supplier<String> clusterId) {
+        RecentSpans recent = new RecentSpans(node);
+        live.add("log-level", "Levels of the log.", options.logs().levels(), LogLevels::new, LogLevels::apply);
+        Optional<SpanExporter> export = OtelVariables.ofProcess()
+                .target(OtelVariables.Signal.TRACES, options.traces().otlp())
+                .map(receiver -> new OtlpSpanExporter(receiver, clusterId));
+        tracer = new NodeTracer(node, options.traces(), recent, live, clock, export);
+        interceptor = new RequestInterceptor(tracer, new SlowRequestLog(options.logs(), live, clock));
+        service = new NodeGrpcService(node, live, recent, storages);
+    }
+
+    public LiveSettings live() {
+        return live;
+    }
+
+    public Tracer tracer() {
+        return tracer;
+    }
+
+    /** The service for settings and traces. */
+    public BindableService service() {
+        return service;
+    }
+
+    /** A service whose requests are observed. */
+    public BindableService observed(BindableService other) {
+        return () -> ServerInterceptors.intercept(other, interceptor);
+    }
+
+    @Override
+    public void close() {
+        tracer.close();
+    }
+}

@@ -1,0 +1,121 @@
+package io.dotkv.telemetry.trace;
+
+import com.google.protobuf.Any;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
+import io.dotkv.proto.node.v1.GetConfigRequest;
+import io.dotkv.proto.node.v1.GetConfigResponse;
+import io.dotkv.proto.node.v1.GetTraceRequest;
+import io.dotkv.proto.node.v1.GetTraceResponse;
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
+import io.dotkv.proto.node.v1.SetConfigRequest;
+import io.dotkv.proto.node.v1.SetConfigResponse;
+import io.dotkv.proto.node.v1.TraceSpan;
+import io.dotkv.telemetry.live.LiveSettings;
+import io.dotkv.wire.UnaryReply;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.StreamObserver;
+import io.opentelemetry.api.trace.TraceId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Offers the live settings and the recent traces of a process. Handlers never block. */
+final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
+    private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final String node;
+    private final LiveSettings live;
+    private final RecentSpans recent;
+    private final Function<String, Optional<Channel>> storages;
+
+    NodeGrpcService(String node, LiveSettings live, RecentSpans recent, Function<String, Optional<Channel>> storages) {
+        this.node = node;
+        this.live = live;
+        this.recent = recent;
+        this.storages = storages;
+    }
+
+    @Override
+    public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> out) {
+        out.onNext(GetConfigResponse.newBuilder()
+                .setNode(node)
+                .addAllSettings(live.all())
+                .build());
+        out.onCompleted();
+    }
+
+    @Override
+    public void setConfig(SetConfigRequest request, StreamObserver<SetConfigResponse> out) {
+        try {
+            live.set(request.getValuesMap());
+        } catch (IllegalArgumentException refused) {
+            out.onError(invalid("Nothing was changed: " + refused.getMessage() + "."));
+            return;
+        }
+        out.onNext(SetConfigResponse.newBuilder()
+                .setNode(node)
+                .addAllSettings(live.all())
+                .build());
+        out.onCompleted();
+    }
+
+    @Override
+    public void getTrace(GetTraceRequest request, StreamObserver<GetTraceResponse> out) {
+        if (!TraceId.isValid(request.getTraceId())) {
+            out.onError(invalid("A trace id has 32 lowercase hexadecimal digits, not all of them 0."));
+            return;
+        }
+        List<TraceSpan> own = recent.of(request.getTraceId());
+        CompletableFuture<GetTraceResponse.Builder> whole =
+                CompletableFuture.completedFuture(GetTraceResponse.newBuilder().addAllSpans(own));
+        for (String peer : request.getLocal() ? List.<String>of() : peersIn(own)) {
+            Optional<Channel> channel = storages.apply(peer);
+            if (channel.isPresent()) {
+                whole = whole.thenCombine(ask(peer, channel.get(), request), (all, more) -> all.mergeFrom(more));
+            }
+        }
+        var _ = whole.thenAccept(all -> {
+            out.onNext(all.build());
+            out.onCompleted();
+        });
+    }
+
+    private static List<String> peersIn(List<TraceSpan> spans) {
+        return spans.stream()
+                .filter(span -> span.containsAttributes(RecordedSpan.PEER))
+                .map(span -> span.getAttributesOrThrow(RecordedSpan.PEER))
+                .distinct()
+                .toList();
+    }
+
+    private static CompletableFuture<GetTraceResponse> ask(String peer, Channel channel, GetTraceRequest request) {
+        return new UnaryReply<GetTraceResponse, GetTraceResponse>(
+                        spans -> spans,
+                        failure -> GetTraceResponse.newBuilder()
+                                .addUnanswered(peer)
+                                .build())
+                .send(
+                        NodeServiceGrpc.newStub(channel),
+                        PEER_TIMEOUT_NANOS,
+                        NodeServiceGrpc.NodeServiceStub::getTrace,
+                        request.toBuilder().setLocal(true).build());
+    }
+
+    private static StatusRuntimeException invalid(String sentence) {
+        ErrorInfo reason = ErrorInfo.newBuilder()
+                .setDomain("dotkv")
+                .setReason("INVALID_REQUEST")
+                .build();
+        return StatusProto.toStatusRuntimeException(Status.newBuilder()
+                .setCode(Code.INVALID_ARGUMENT_VALUE)
+                .setMessage(sentence)
+                .addDetails(Any.pack(reason))
+                .build());
+    }
+}

@@ -1,8 +1,0 @@
-package io.dotkv.replication;
-
-/** Receives the progress of a requested scrub. */
-@FunctionalInterface
-public interface ScrubListener {
-    /** Hears how far it is, several times a second; whether it is to go on. Does not block. */
-    boolean heard(ScrubReport soFar);
-}

@@ -1,0 +1,23 @@
+package io.dotkv.replication.api;
+
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The ports of the replication layer.
+ *
+ * @param scheduler for what concerns the cluster, and for alarms; shared with nobody who blocks
+ * @param planner computes layouts, which can take a second
+ * @param random for the jitter of pulls
+ * @param onFatal is told why this process cannot go on as its node
+ */
+public record ReplicationPorts(
+        Clock clock,
+        Scheduler scheduler,
+        Executor planner,
+        RandomSource random,
+        ReplicationSettings settings,
+        Consumer<String> onFatal) {}

@@ -1,0 +1,137 @@
+package io.dotkv.replication.backup.grpc;
+
+import com.google.protobuf.Timestamp;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.proto.backup.v1.BackupRow;
+import io.dotkv.proto.backup.v1.DescribeSourceResponse;
+import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
+import io.dotkv.proto.backup.v1.RestoreMode;
+import io.dotkv.proto.backup.v1.RestoreRowsResponse;
+import io.dotkv.proto.backup.v1.RestoreSpec;
+import io.dotkv.proto.backup.v1.SnapshotEnd;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.backup.Backups;
+import io.dotkv.replication.backup.RestoreJob;
+import io.dotkv.replication.backup.RestoreResult;
+import io.dotkv.replication.backup.SnapshotReader;
+import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Converts the messages of backups and restores. Invalid ones are refused with an explanation. */
+final class BackupCodec {
+    private static final int MAX_ROWS = 256;
+    private static final int MAX_TEXT_BYTES = 1024;
+
+    private BackupCodec() {}
+
+    static DescribeSourceResponse encode(Backups.Source source) {
+        return DescribeSourceResponse.newBuilder()
+                .setClusterId(source.clusterId())
+                .setPartitions(source.partitions())
+                .setTokenBound(source.tokenBound())
+                .build();
+    }
+
+    static ReadSnapshotResponse encode(List<KeyedRow> rows, DotSet since) {
+        ReadSnapshotResponse.Builder message = ReadSnapshotResponse.newBuilder();
+        for (KeyedRow keyed : rows) {
+            boolean isKnown = keyed.row().leaves().stream().allMatch(leaf -> leaf.isWithin(since));
+            BackupRow.Builder row = BackupRow.newBuilder()
+                    .setKey(AlgebraCodec.encode(keyed.key().bytes()))
+                    .setAbridged(isKnown);
+            for (Leaf leaf : keyed.row().leaves()) {
+                row.addLeaves(AlgebraCodec.encode(
+                        isKnown ? new Leaf(leaf.dot(), Bytes.EMPTY, leaf.time(), Bytes.EMPTY) : leaf));
+            }
+            if (!keyed.row().context().isEmpty()) {
+                row.setContext(AlgebraCodec.encode(keyed.row().context()));
+            }
+            message.addRows(row);
+        }
+        return message.build();
+    }
+
+    static ReadSnapshotResponse encode(SnapshotReader.End end) {
+        return ReadSnapshotResponse.newBuilder()
+                .setEnd(SnapshotEnd.newBuilder()
+                        .setNode(end.node().name())
+                        .setTime(Timestamp.newBuilder()
+                                .setSeconds(Math.floorDiv(end.wallMillis(), 1000))
+                                .setNanos(Math.floorMod(end.wallMillis(), 1000) * 1_000_000))
+                        .setClock(AlgebraCodec.encode(end.clock())))
+                .build();
+    }
+
+    static RestoreRowsResponse encode(Backups.Restored restored) {
+        List<RestoreResult> rows = restored.rows();
+        return RestoreRowsResponse.newBuilder()
+                .setWritten(Collections.frequency(rows, RestoreResult.WRITTEN))
+                .setEqual(Collections.frequency(rows, RestoreResult.EQUAL))
+                .setKept(Collections.frequency(rows, RestoreResult.KEPT))
+                .setExpired(Collections.frequency(rows, RestoreResult.EXPIRED))
+                .setDoneBefore(Collections.frequency(rows, RestoreResult.DONE_BEFORE))
+                .setSequences(Collections.frequency(rows, RestoreResult.SEQUENCE))
+                .setSessions(Collections.frequency(rows, RestoreResult.SESSION))
+                .setDoneUpTo(AlgebraCodec.encode(restored.doneUpTo()))
+                .build();
+    }
+
+    static RestoreJob decode(RestoreSpec spec) throws FailureException {
+        RequestCheck check = new RequestCheck("The restore");
+        DescribeSourceResponse source = spec.getSource();
+        check.name("backup_id", spec.getBackupId());
+        check.name("source.cluster_id", source.getClusterId());
+        Bytes prefix = check.value("prefix", spec.getPrefixBytes(), MAX_TEXT_BYTES);
+        Bytes target = check.value("target", spec.getTargetBytes(), MAX_TEXT_BYTES);
+        if (spec.getMode() == RestoreMode.RESTORE_MODE_UNSPECIFIED || spec.getMode() == RestoreMode.UNRECOGNIZED) {
+            check.wrong("mode", "is ONCE, MISSING or OVERWRITE");
+        }
+        if (spec.getSequenceGap() < 0) {
+            check.wrong("sequence_gap", "is below 2^63");
+        }
+        if (source.getTokenBound() >>> 62 != 0) {
+            check.wrong("source.token_bound", "is below 2^62");
+        }
+        check.passed();
+        return new RestoreJob(
+                spec.getBackupId(),
+                new Backups.Source(source.getClusterId(), source.getPartitions(), source.getTokenBound()),
+                prefix,
+                target,
+                RestoreJob.Mode.valueOf(spec.getMode().name()),
+                spec.getSequenceGap());
+    }
+
+    static List<KeyedRow> decode(List<BackupRow> messages) throws FailureException {
+        try {
+            if (messages.isEmpty() || messages.size() > MAX_ROWS) {
+                throw new MalformedException("it has 1 to " + MAX_ROWS + " rows, not " + messages.size());
+            }
+            List<KeyedRow> rows = new ArrayList<>();
+            for (BackupRow message : messages) {
+                KeyedRow row = RestorableRows.decode(message);
+                if (!rows.isEmpty() && rows.getLast().key().compareTo(row.key()) >= 0) {
+                    throw new MalformedException("its rows do not ascend by key");
+                }
+                rows.add(row);
+            }
+            return rows;
+        } catch (MalformedException | IllegalArgumentException e) {
+            throw new FailureException(invalid(e));
+        }
+    }
+
+    static Failure invalid(Exception cause) {
+        return new Failure(
+                Failure.Reason.INVALID_REQUEST,
+                "The request was refused and nothing was done: " + cause.getMessage() + ".");
+    }
+}

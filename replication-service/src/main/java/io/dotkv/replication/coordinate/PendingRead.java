@@ -1,0 +1,167 @@
+package io.dotkv.replication.coordinate;
+
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestCounters;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The shell of one {@link ReadCoordination}. */
+public final class PendingRead extends RunningCoordination<ReadEffect> {
+    private static final long LONGEST_PAUSE_NANOS = 200_000_000;
+
+    private final Operation.Read read;
+    private final DotSet session;
+    private final Key key;
+    private final long deadlineNanos;
+    private final Topology topology;
+    private final ReplicaClient[] replicas;
+    private final boolean hasSession;
+    private final ReadCoordination coordination;
+    private final CompletableFuture<RowResult> result = new CompletableFuture<>();
+    private final long[] heldOf;
+    private long againNanos;
+
+    /** @param session what the answer has to reflect */
+    public PendingRead(Operation.Read read, DotSet session, Topology topology, RequestPorts port) {
+        super("coordinate read", port);
+        this.read = read;
+        this.session = session;
+        this.key = read.key();
+        this.deadlineNanos = read.deadlineNanos();
+        this.topology = topology;
+        PartitionId partition = topology.partitionOf(key);
+        span.set("dotkv.partition", partition.number());
+        this.replicas = topology.preferred(partition);
+        this.heldOf = new long[replicas.length];
+        this.againNanos = port.settings().timing().hedgeNanos();
+        this.hasSession = !session.isEmpty();
+        Consistency level =
+                read.levelAmong(topology.layout().placementOf(partition).readers().length);
+        this.coordination = new ReadCoordination(read, topology.candidates(partition, replicas, level), session);
+    }
+
+    /**
+     * Starts a read that was admitted. The stage may be cancelled, by a caller that has given the read up.
+     *
+     * @param view what the caller gets of the result
+     */
+    public <T> CompletionStage<T> start(Function<RowResult, T> view) {
+        long hedgeAtNanos =
+                port.clock().monotonicNanos() + port.settings().timing().hedgeNanos();
+        port.timers().set(this, hedgeAtNanos - deadlineNanos < 0 ? hedgeAtNanos : deadlineNanos);
+        decide(coordination::start);
+        CompletableFuture<T> answer = result.thenApply(view);
+        var _ = answer.whenComplete((done, failure) -> {
+            if (answer.isCancelled()) {
+                decide(coordination::expired);
+                // Nor is it to begin anew.
+                result.cancel(false);
+            }
+        });
+        return answer;
+    }
+
+    @Override
+    protected void ring() {
+        long nowNanos = port.clock().monotonicNanos();
+        if (nowNanos - deadlineNanos >= 0) {
+            decide(coordination::expired);
+            return;
+        }
+        againNanos = Math.min(2 * againNanos, LONGEST_PAUSE_NANOS);
+        long againAtNanos = nowNanos + againNanos;
+        decide(coordination::slow, hasSession && againAtNanos - deadlineNanos < 0 ? againAtNanos : deadlineNanos);
+    }
+
+    private void settled(int replica, Outcome<Long> outcome) {
+        topology.saw(outcome);
+        decide(() -> coordination.settled(replica, outcome));
+        closed();
+    }
+
+    private void answered(int replica, Outcome<Row> outcome) {
+        topology.saw(outcome);
+        decide(() ->
+                hasRoomFor(replica, outcome) ? coordination.answered(replica, outcome) : coordination.overloaded());
+        closed();
+    }
+
+    /**
+     * Whether the row of an answer may be held: rows are as large as their values, and there may be many reads at once.
+     */
+    private boolean hasRoomFor(int replica, Outcome<Row> outcome) {
+        if (!(outcome instanceof Outcome.Done<Row>(Row row))) {
+            return true;
+        }
+        // A replica that is asked again answers with a row in place of the former.
+        long bytes = Math.max(0, bytesOf(row) - heldOf[replica]);
+        if (!hold(bytes)) {
+            return false;
+        }
+        heldOf[replica] += bytes;
+        return true;
+    }
+
+    private static long bytesOf(Row row) {
+        long bytes = 0;
+        for (Leaf leaf : row.leaves()) {
+            bytes += leaf.path().length() + leaf.payload().length();
+        }
+        return bytes;
+    }
+
+    @Override
+    void carryOut(ReadEffect effect) {
+        switch (effect) {
+            case ReadEffect.Ask(int replica) ->
+                replicas[replica].read(
+                        new Requests.Read(topology.placement(), key, deadlineNanos),
+                        outcome -> answered(replica, outcome));
+            case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
+                reply(result, new RowResult.Joined(row, answeredBy), 0);
+            case ReadEffect.Fail(Failure failure) ->
+                replyFailed(
+                        result,
+                        topology,
+                        new LayoutRetry.Otherwise<>(() -> new RowResult.Failed(failure), 0, deadlineNanos),
+                        newer -> new PendingRead(read, session, newer, port).start(Function.identity()));
+            case ReadEffect.Settle(int replica, Delta delta) ->
+                replicas[replica].apply(
+                        new Requests.Apply(topology.placement(), delta, "", deadlineNanos),
+                        outcome -> settled(replica, outcome));
+            case ReadEffect.Repair(int replica, Delta delta) -> repair(replica, delta);
+        }
+    }
+
+    private void repair(int replica, Delta delta) {
+        RequestCounters counters = port.counters();
+        if (counters.repairing.incrementAndGet() > port.settings().requests().maxRepairs()) {
+            counters.repairing.decrementAndGet();
+            counters.repairsDropped.increment();
+            closed();
+            return;
+        }
+        counters.repairs.increment();
+        long untilNanos =
+                port.clock().monotonicNanos() + port.settings().timing().spreadNanos();
+        replicas[replica].apply(new Requests.Apply(topology.placement(), delta, "", untilNanos), outcome -> {
+            counters.repairing.decrementAndGet();
+            closed();
+        });
+    }
+}

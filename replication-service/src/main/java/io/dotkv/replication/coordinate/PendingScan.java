@@ -1,0 +1,250 @@
+package io.dotkv.replication.coordinate;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Content;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.ScanResult.Entry;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.KeyText;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.ScanTargets;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.replication.route.TracedCalls;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** The shell of one {@link ScanCoordination}. */
+public final class PendingScan extends RunningCoordination<ScanEffect> {
+    /** What a page has beside its entries at most. */
+    private static final int FRAME_BYTES = 20 << 10;
+
+    /**
+     * After so long another storage is asked for what one has not answered: more than a page takes on a busy machine.
+     */
+    static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    private final Operation.Scan scan;
+    private final Bytes after;
+    private final Topology topology;
+    private final ScanCoordination coordination;
+    private final CompletableFuture<ScanResult> result = new CompletableFuture<>();
+    private final List<CompletionStage<Outcome<RowPage>>> calls = new ArrayList<>();
+
+    /** A scan that goes on after a key, or begins after no bytes. */
+    public PendingScan(Operation.Scan scan, Bytes after, Topology topology, RequestPorts port) {
+        super("coordinate scan", port);
+        this.scan = scan;
+        this.after = after;
+        this.topology = topology;
+        List<ReplicaClient> all = topology.all();
+        boolean[] slow = new boolean[all.size()];
+        long nowNanos = port.clock().monotonicNanos();
+        for (int node = 0; node < slow.length; node++) {
+            slow[node] = all.get(node).hungLately(nowNanos);
+        }
+        ScanTargets targets = new ScanTargets(
+                all.stream().map(ReplicaClient::node).toList(),
+                all.stream()
+                        .filter(replica -> replica.counts(scan.level()))
+                        .map(ReplicaClient::node)
+                        .toList(),
+                topology.layout());
+        this.coordination = new ScanCoordination(
+                targets,
+                reachable(topology),
+                slow,
+                new ScanCoordination.Wanted(
+                        scan.level(),
+                        after,
+                        scan.pageSize(),
+                        port.settings().requests().pageBytes(),
+                        scan.range().order()));
+    }
+
+    private static boolean[] reachable(Topology topology) {
+        boolean[] reachable = new boolean[topology.all().size()];
+        for (int node = 0; node < reachable.length; node++) {
+            reachable[node] = topology.all().get(node).isReachable();
+        }
+        return reachable;
+    }
+
+    /** The stage may be cancelled, by a caller that has given the scan up. */
+    public CompletionStage<ScanResult> start() {
+        port.timers().set(this, alarmNanos(port.clock().monotonicNanos()));
+        var _ = result.whenComplete((done, failure) -> {
+            if (result.isCancelled()) {
+                decide(coordination::expired);
+            }
+        });
+        decide(coordination::start);
+        return result;
+    }
+
+    private long alarmNanos(long nowNanos) {
+        long hedgeAtNanos = nowNanos + HEDGE_NANOS;
+        return hedgeAtNanos - scan.deadlineNanos() < 0 ? hedgeAtNanos : scan.deadlineNanos();
+    }
+
+    @Override
+    protected void ring() {
+        long nowNanos = port.clock().monotonicNanos();
+        if (isExpired(nowNanos)) {
+            decide(coordination::expired);
+            return;
+        }
+        decide(
+                () -> {
+                    coordination
+                            .unanswered()
+                            .forEach(node -> topology.all().get(node).hung(nowNanos));
+                    return coordination.slow(reachable(topology));
+                },
+                alarmNanos(nowNanos));
+    }
+
+    private boolean isExpired(long nowNanos) {
+        return nowNanos - scan.deadlineNanos() >= 0;
+    }
+
+    /** At the deadline the calls of this scan end too: that they do says nothing about the storages. */
+    private void fetched(int fetch, Outcome<RowPage> outcome) {
+        topology.saw(outcome);
+        boolean late = !(outcome instanceof Outcome.Done<RowPage>)
+                && isExpired(port.clock().monotonicNanos());
+        decide(() -> {
+            if (late) {
+                return coordination.expired();
+            }
+            return hasRoomFor(outcome) ? coordination.fetched(fetch, outcome) : coordination.overloaded();
+        });
+        closed();
+    }
+
+    /** Whether a page may be held: it is as large as its rows, and there may be many scans at once. */
+    private boolean hasRoomFor(Outcome<RowPage> outcome) {
+        return hold(outcome instanceof Outcome.Done<RowPage>(RowPage page) ? page.sizeBytes() : 0);
+    }
+
+    @Override
+    void carryOut(ScanEffect effect) {
+        switch (effect) {
+            case ScanEffect.Fetch fetch -> fetch(fetch);
+            case ScanEffect.Answer(List<KeyedRow> rows, Optional<Key> after) -> answer(page(rows, after));
+            case ScanEffect.Fail(Failure failure) -> {
+                replyFailed(
+                        result,
+                        topology,
+                        new LayoutRetry.Otherwise<>(() -> new ScanResult.Failed(failure), 0, scan.deadlineNanos()),
+                        newer -> new PendingScan(scan, after, newer, port).start());
+                callOff();
+            }
+        }
+    }
+
+    private void fetch(ScanEffect.Fetch fetch) {
+        Requests.Scan request = new Requests.Scan(
+                topology.placement(),
+                fetch.after(),
+                scan.prefix(),
+                fetch.limit(),
+                fetch.partitions(),
+                scan.deadlineNanos(),
+                scan.range());
+        ReplicaClient replica = topology.all().get(fetch.node());
+        CompletionStage<Outcome<RowPage>> call =
+                TracedCalls.call("scan", replica.node(), () -> replica.storage().scan(request));
+        synchronized (calls) {
+            calls.add(call);
+        }
+        ReplicaClient.onEnd(call, outcome -> fetched(fetch.number(), outcome));
+    }
+
+    /** The rows as entries, as many as the answer may have; what does not fit is for the next page. */
+    private ScanResult page(List<KeyedRow> rows, Optional<Key> after) {
+        List<Entry> entries = new ArrayList<>(rows.size());
+        long bytes = 0;
+        long wallMillis = port.clock().wallMillis();
+        for (KeyedRow stored : rows) {
+            KeyedRow keyed = new KeyedRow(stored.key(), stored.row().liveAt(wallMillis));
+            if (keyed.row().leaves().isEmpty()) {
+                continue;
+            }
+            Entry entry;
+            try {
+                entry = entry(keyed);
+            } catch (MalformedException e) {
+                return new ScanResult.Failed(FailureMessages.unknownType(
+                        "The scan of key " + KeyText.of(keyed.key()), String.valueOf(e.getMessage())));
+            }
+            bytes += entry.content().isPresent() ? sizeOf(keyed) : bytesOf(entry);
+            if (bytes > scan.maxBytes() - FRAME_BYTES && !entries.isEmpty()) {
+                return scanned(entries, Optional.of(entries.getLast().key()));
+            }
+            entries.add(entry);
+        }
+        return scanned(entries, after);
+    }
+
+    private Entry entry(KeyedRow keyed) throws MalformedException {
+        PlainView plain = PlainView.of(keyed.row()).within(scan.portion().without(FRAME_BYTES + 2L * Key.MAX_BYTES));
+        boolean withContent = scan.withContent() && sizeOf(keyed) <= scan.maxBytes() - FRAME_BYTES;
+        return new Entry(
+                keyed.key(),
+                withContent ? List.of() : plain.values(),
+                plain.types(),
+                topology.tokens().context(topology.partitionOf(keyed.key()), plain.context()),
+                withContent ? List.of() : plain.dotsLeftOut(),
+                withContent ? Optional.of(Content.of(keyed.row().leaves())) : Optional.empty());
+    }
+
+    /** Of an entry with content: at most so many bytes. */
+    private static long sizeOf(KeyedRow keyed) {
+        long bytes = 512L + keyed.key().bytes().length();
+        for (Leaf leaf : keyed.row().leaves()) {
+            bytes += 64L + leaf.path().length() + leaf.payload().length();
+        }
+        return bytes;
+    }
+
+    private static long bytesOf(Entry entry) {
+        long bytes = 64L + entry.key().bytes().length() + entry.context().text().length();
+        for (Leaf value : entry.values()) {
+            bytes += Portion.sizeOf(value);
+        }
+        return bytes + 2L * entry.types().size() + 48L * entry.leftOut().size();
+    }
+
+    private ScanResult scanned(List<Entry> entries, Optional<Key> after) {
+        return new ScanResult.Scanned(
+                List.copyOf(entries), after.map(key -> topology.tokens().page(scan.prefix(), scan.range(), key)));
+    }
+
+    private void answer(ScanResult answer) {
+        reply(result, answer, 0);
+        callOff();
+    }
+
+    /** Nobody waits for the pages that are still on their way. */
+    private void callOff() {
+        List<CompletionStage<Outcome<RowPage>>> left;
+        synchronized (calls) {
+            left = List.copyOf(calls);
+        }
+        left.forEach(call -> call.toCompletableFuture().cancel(false));
+    }
+}

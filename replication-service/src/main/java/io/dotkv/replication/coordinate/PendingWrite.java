@@ -1,0 +1,249 @@
+package io.dotkv.replication.coordinate;
+
+import com.google.common.collect.Maps;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.route.Candidates;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.replication.route.Topology.Fallback;
+import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.MutationListener;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StampedWrite;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The shell of one {@link WriteCoordination}. */
+public final class PendingWrite extends RunningCoordination<WriteEffect> implements MutationListener {
+    private final Operation.Write write;
+    private final Mutation<DotSet> mutation;
+    private final Topology topology;
+    private final ReplicaClient[] replicas;
+    private final Map<Integer, Fallback> fallbacks;
+    private final WriteCoordination coordination;
+    private final long spreadUntilNanos;
+    private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
+    private volatile int coordinator;
+    private volatile boolean givenUp;
+    private volatile @Nullable NodeId onlyCoordinator;
+
+    /** @param mutation that of the write, with the dots of its context */
+    public PendingWrite(Operation.Write write, Mutation<DotSet> mutation, Topology topology, RequestPorts port) {
+        super("coordinate write", port);
+        this.write = write;
+        this.mutation = mutation;
+        this.topology = topology;
+        long enoughNanos =
+                port.clock().monotonicNanos() + port.settings().timing().spreadNanos();
+        this.spreadUntilNanos = enoughNanos - write.deadlineNanos() > 0 ? enoughNanos : write.deadlineNanos();
+        PartitionId partition = topology.partitionOf(write.key());
+        span.set("dotkv.partition", partition.number());
+        this.replicas = topology.preferred(partition);
+        Candidates candidates = topology.candidates(partition, replicas, write.level());
+        this.fallbacks = write.isSloppy() && !candidates.writes().isReachedBy(candidates.reachable())
+                ? topology.fallbacks(partition, replicas)
+                : Map.of();
+        this.coordination = new WriteCoordination(
+                write,
+                candidates.with(Maps.transformValues(
+                        fallbacks, fallback -> fallback.keeper().node())),
+                partition,
+                topology.tokens());
+    }
+
+    /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
+    public CompletionStage<WriteResult> start() {
+        return start(coordination::start);
+    }
+
+    private CompletionStage<WriteResult> start(Supplier<List<WriteEffect>> first) {
+        port.timers().set(this, write.deadlineNanos());
+        var _ = result.whenComplete((answer, failure) -> {
+            if (result.isCancelled()) {
+                givenUp = true;
+                ring();
+            }
+        });
+        decide(first);
+        return result;
+    }
+
+    @Override
+    public void assigned(StampedWrite assignment) {
+        decide(() -> coordination.assigned(assignment));
+    }
+
+    @Override
+    public void ended(Outcome<Long> outcome) {
+        topology.saw(outcome);
+        replicas[coordinator].mutated();
+        decide(() -> coordination.ended(outcome));
+        closed();
+    }
+
+    @Override
+    public boolean isGivenUp() {
+        return givenUp;
+    }
+
+    @Override
+    protected void ring() {
+        decide(coordination::expired);
+    }
+
+    private void applied(int replica, Outcome<Long> outcome) {
+        topology.saw(outcome);
+        decide(() -> coordination.applied(replica, outcome));
+        closed();
+    }
+
+    @Override
+    void carryOut(WriteEffect effect) {
+        switch (effect) {
+            case WriteEffect.Mutate(int replica) -> mutate(replica);
+            case WriteEffect.Apply(int replica, Delta delta) ->
+                replicas[replica].apply(
+                        new Requests.Apply(topology.placement(), delta, write.requestId(), spreadUntilNanos),
+                        outcome -> applied(replica, outcome));
+            case WriteEffect.Keep(int replica, Delta delta) -> keep(replica, delta);
+            case WriteEffect.Answer(WriteResult answer) -> answer(answer);
+            case WriteEffect.Unconfirmed(int replica) -> port.unconfirmed(replicas[replica]);
+        }
+    }
+
+    private void keep(int replica, Delta delta) {
+        Fallback fallback = Objects.requireNonNull(fallbacks.get(replica));
+        fallback.keeper()
+                .keepHint(
+                        new Requests.KeepHint(
+                                fallback.registration(),
+                                topology.agreement()
+                                        .numberOf(replicas[replica].node())
+                                        .orElseThrow(),
+                                delta,
+                                write.requestId(),
+                                spreadUntilNanos),
+                        outcome -> {
+                            decide(() -> coordination.kept(replica, outcome));
+                            closed();
+                        });
+    }
+
+    private void mutate(int replica) {
+        coordinator = replica;
+        replicas[replica].mutate(
+                new Requests.Mutate(
+                        topology.placement(), write.key(), mutation, write.requestId(), write.deadlineNanos()),
+                this);
+    }
+
+    /** Under a newer layout: with the dot that it has got, if it has one. */
+    private CompletionStage<WriteResult> beginAgain(Topology newer, WriteResult failed) {
+        PendingWrite again = new PendingWrite(write, mutation, newer, port);
+        StampedWrite made = coordination.assignment();
+        NodeId only = onlyCoordinator;
+        if (only != null && made == null) {
+            return again.startAt(only);
+        }
+        return made != null && failed instanceof WriteResult.Unknown unknown
+                ? again.start(() -> again.coordination.goOn(made, unknown.acknowledgedBy()))
+                : mutation.dependsOnState() ? again.startAfterRead() : again.start();
+    }
+
+    /** Begins a write that only the replica of this node may coordinate. */
+    public CompletionStage<WriteResult> startAt(NodeId node) {
+        onlyCoordinator = node;
+        long eligible = IntStream.range(0, replicas.length)
+                .filter(index -> replicas[index].node().equals(node))
+                .mapToLong(index -> 1L << index)
+                .sum();
+        return start(() -> coordination.startAt(eligible));
+    }
+
+    /** The replica that is asked to coordinate. */
+    public ReplicaClient coordinator() {
+        for (ReplicaClient replica : replicas) {
+            if (replica.isReachable()) {
+                return replica;
+            }
+        }
+        return replicas[0];
+    }
+
+    /** Begins when something else has ended, however it ends. */
+    public CompletionStage<WriteResult> startAfter(CompletionStage<Void> first) {
+        var _ = first.whenComplete((done, failure) -> start());
+        return result;
+    }
+
+    /**
+     * Begins a write that depends on the state of its key. It reads the key at the level of the write, and sends the
+     * result to a replica that has answered. Only that one may coordinate.
+     */
+    public CompletionStage<WriteResult> startAfterRead() {
+        if (!port.admission().enter(0)) {
+            return start(() ->
+                    coordination.fail(FailureMessages.overloaded(FailureMessages.subject(write), "too many requests")));
+        }
+        Operation.Read read = new Operation.Read(write.key(), write.level(), write.deadlineNanos());
+        var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
+                .start(Function.identity())
+                .thenAccept(answer -> {
+                    switch (answer) {
+                        case RowResult.Joined joined -> startWith(joined);
+                        case RowResult.Failed(Failure failure) -> {
+                            var _ = start(() -> coordination.fail(failure));
+                        }
+                    }
+                });
+        return result;
+    }
+
+    private void startWith(RowResult.Joined read) {
+        int first = IntStream.range(0, replicas.length)
+                .filter(index -> read.answeredBy().contains(replicas[index].node()))
+                .findFirst()
+                .orElse(0);
+        Delta state = ReadCoordination.repair(write.key(), read.row());
+        replicas[first].apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
+            topology.saw(outcome);
+            var _ = start(() -> outcome instanceof Outcome.Done<Long>
+                    ? coordination.startAt(1L << first)
+                    : coordination.fail(new Failure(
+                            Failure.Reason.REFUSED_BY_REPLICAS,
+                            FailureMessages.subject(write) + " was not done: " + outcome.trouble() + ". Retry.")));
+        });
+    }
+
+    private void answer(WriteResult answer) {
+        if (answer instanceof WriteResult.Applied) {
+            reply(result, counted(answer), write.sizeBytes());
+        } else {
+            replyFailed(
+                    result,
+                    topology,
+                    new LayoutRetry.Otherwise<>(() -> counted(answer), write.sizeBytes(), write.deadlineNanos()),
+                    newer -> beginAgain(newer, answer));
+        }
+    }
+
+    private WriteResult counted(WriteResult answer) {
+        port.counters().count(answer);
+        return answer;
+    }
+}

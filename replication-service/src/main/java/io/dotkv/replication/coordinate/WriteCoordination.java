@@ -1,0 +1,341 @@
+package io.dotkv.replication.coordinate;
+
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.route.AckTracker;
+import io.dotkv.replication.route.AckTracker.State;
+import io.dotkv.replication.route.Candidates;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.TokenCodec;
+import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.StampedWrite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One put, delete or update, from the client's request until its last replica has answered.
+ *
+ * <p>One replica, the first that takes it, assigns the dot; the delta then goes to all others that are reachable while
+ * the first makes it durable; the client is answered when as many as the level asks for have made it durable. After a
+ * refusal, which means that nothing was left behind, the next replica is asked to assign; after an unknown outcome
+ * never, since then two dots might be assigned for one write.
+ *
+ * <p>The answer does not end it: a dot that is assigned late is still carried to the others, so that a write that is
+ * somewhere becomes a write that is everywhere.
+ *
+ * <p>Each event returns the effects to carry out, in order. One thread at a time.
+ */
+final class WriteCoordination {
+    /** In the place of a coordinator that is not waited for. */
+    private static final int NONE = -1;
+
+    private final Operation.Write write;
+    private final Candidates candidates;
+    private final PartitionId partition;
+    private final TokenCodec tokens;
+    private final AckTracker acks;
+    private long reachable;
+    private long keptFor;
+    private long eligible = ~0L;
+    private int coordinator;
+    private @Nullable StampedWrite assignment;
+    private boolean answered;
+
+    WriteCoordination(Operation.Write write, Candidates candidates, PartitionId partition, TokenCodec tokens) {
+        this.write = write;
+        this.candidates = candidates;
+        this.partition = partition;
+        this.tokens = tokens;
+        this.acks = new AckTracker(candidates.writes());
+        this.reachable = candidates.reachable();
+    }
+
+    /** The request has come in. */
+    List<WriteEffect> start() {
+        if (answered) {
+            // Given up before it could begin.
+            return List.of();
+        }
+        if (!candidates.writes().isReachedBy(~0L)) {
+            return notApplied(FailureMessages.levelImpossible(subject(), candidates, candidates.writes()));
+        }
+        long coordinators = reachable & candidates.readers() & eligible;
+        return coordinators == 0 || !candidates.writes().isReachedBy(candidates.withFallbacks(reachable))
+                ? notApplied(FailureMessages.tooFew(subject(), candidates, candidates.writes(), reachable))
+                : askToCoordinate(Long.numberOfTrailingZeros(coordinators));
+    }
+
+    /**
+     * The write was begun under an older layout, and has its dot. It is carried to those that have not confirmed it.
+     */
+    List<WriteEffect> goOn(StampedWrite made, List<NodeId> confirmed) {
+        coordinator = NONE;
+        for (int replica = 0; replica < candidates.count(); replica++) {
+            if (confirmed.contains(candidates.nodes().get(replica))) {
+                acks.done(replica);
+            }
+        }
+        List<WriteEffect> effects = assigned(made);
+        return isReached() ? joined(effects, applied()) : effects;
+    }
+
+    private static List<WriteEffect> joined(List<WriteEffect> some, List<WriteEffect> others) {
+        some.addAll(others);
+        return some;
+    }
+
+    /** The dot that the write has got, with its change; null while it has none. */
+    @Nullable
+    StampedWrite assignment() {
+        return assignment;
+    }
+
+    /** The coordinating replica has assigned a dot. */
+    List<WriteEffect> assigned(StampedWrite made) {
+        assignment = made;
+        List<WriteEffect> effects = new ArrayList<>(candidates.count());
+        for (int replica = 0; replica < candidates.count(); replica++) {
+            if (replica == coordinator || acks.isDone(replica)) {
+                continue;
+            }
+            if ((reachable >>> replica & 1) != 0) {
+                effects.add(new WriteEffect.Apply(replica, made.delta()));
+            } else if (candidates.fallbacks().containsKey(replica)) {
+                effects.add(new WriteEffect.Keep(replica, ownPartOf(made)));
+            } else {
+                acks.failed(replica);
+                effects.add(new WriteEffect.Unconfirmed(replica));
+            }
+        }
+        judge("the others cannot be reached", effects);
+        return effects;
+    }
+
+    /** The coordinating replica has finished with the mutation. */
+    List<WriteEffect> ended(Outcome<Long> outcome) {
+        if (assignment != null) {
+            return settled(coordinator, outcome);
+        }
+        return switch (outcome) {
+            case Outcome.Refused<Long>(Refusal refusal) -> coordinatorRefused(refusal);
+            case Outcome.Unknown<Long>(String reason) -> {
+                acks.failed(coordinator);
+                yield unknown(candidates.nodes().get(coordinator) + ": " + reason);
+            }
+            case Outcome.Done<Long> done ->
+                throw new IllegalStateException("a mutation is durable without a dot, at placement " + done.value());
+        };
+    }
+
+    /** A replica has finished with the delta. */
+    List<WriteEffect> applied(int replica, Outcome<Long> outcome) {
+        return settled(replica, outcome);
+    }
+
+    /**
+     * The delta with nothing but what the write has made. That of an earlier try is the whole row of today, and a
+     * replica would refuse it later if actors of the others were retired.
+     */
+    private static Delta ownPartOf(StampedWrite made) {
+        Delta delta = made.delta();
+        if (!made.repeated()) {
+            return delta;
+        }
+        List<Leaf> own = delta.leaves().stream()
+                .filter(leaf -> delta.events().contains(leaf.dot()))
+                .toList();
+        List<Dot> others = delta.leaves().stream()
+                .map(Leaf::dot)
+                .filter(dot -> !delta.events().contains(dot))
+                .toList();
+        return new Delta(delta.key(), own, delta.context().sparing(DotSet.of(others)), delta.events(), delta.history());
+    }
+
+    /** The fallback of a replica has finished with the delta. */
+    List<WriteEffect> kept(int replica, Outcome<Long> outcome) {
+        keptFor |= outcome instanceof Outcome.Done<Long> ? 1L << replica : 0;
+        return settled(replica, outcome);
+    }
+
+    /** Whether the level is reached, and not by fallbacks alone. */
+    private boolean isReached() {
+        return acks.state() == State.SATISFIED && (keptFor == 0 || !storedBy().isEmpty());
+    }
+
+    /** The replicas that have it, without those for which others keep it. */
+    private List<NodeId> storedBy() {
+        return candidates.which(replica -> acks.isDone(replica) && (keptFor >>> replica & 1) == 0);
+    }
+
+    /** The deadline has passed, or the caller has given the write up. */
+    List<WriteEffect> expired() {
+        if (answered) {
+            return List.of();
+        }
+        return answer(new WriteResult.Unknown(
+                FailureMessages.unknownAtDeadline(subject(), candidates, acks, write.requestId()),
+                storedBy(),
+                candidates.required(),
+                write.requestId(),
+                dot()));
+    }
+
+    /** Begins with only these replicas as possible coordinators. */
+    List<WriteEffect> startAt(long replicas) {
+        eligible = replicas;
+        return start();
+    }
+
+    /** The write cannot begin. */
+    List<WriteEffect> fail(Failure failure) {
+        return answered ? List.of() : notApplied(failure);
+    }
+
+    private List<WriteEffect> coordinatorRefused(Refusal refusal) {
+        boolean elsewhere = mayBeTriedElsewhere(refusal.reason());
+        if (elsewhere && refusal.reason() == Refusal.Reason.UNREACHABLE) {
+            reachable &= ~(1L << coordinator);
+        }
+        if (answered) {
+            return List.of();
+        }
+        if (elsewhere && !candidates.writes().isReachedBy(candidates.withFallbacks(reachable))) {
+            return notApplied(FailureMessages.tooFew(subject(), candidates, candidates.writes(), reachable));
+        }
+        long next = reachable & candidates.readers() & eligible & -(2L << coordinator);
+        return elsewhere && next != 0
+                ? askToCoordinate(Long.numberOfTrailingZeros(next))
+                : notApplied(
+                        FailureMessages.refused(subject(), candidates.nodes().get(coordinator), refusal));
+    }
+
+    /** Whether the refusal is about the replica and not about the request. */
+    private static boolean mayBeTriedElsewhere(Refusal.Reason reason) {
+        return switch (reason) {
+            case RETIRED,
+                    NOT_A_REPLICA,
+                    NOT_A_FALLBACK,
+                    NO_ACTOR,
+                    NOT_VOTING,
+                    OVERLOADED,
+                    DAMAGED,
+                    ENGINE_FAILED,
+                    WRONG_IDENTITY,
+                    STOPPING,
+                    UNREACHABLE,
+                    NOT_UNDERSTOOD -> true;
+            case STALE_PLACEMENT,
+                    EXPIRED,
+                    CONTEXT_FROM_NOWHERE,
+                    TOO_MANY_SIBLINGS,
+                    CHANGE_IMPOSSIBLE,
+                    CONDITION_FAILED -> false;
+        };
+    }
+
+    private List<WriteEffect> askToCoordinate(int replica) {
+        coordinator = replica;
+        return List.of(new WriteEffect.Mutate(replica));
+    }
+
+    private List<WriteEffect> settled(int replica, Outcome<Long> outcome) {
+        return switch (outcome) {
+            case Outcome.Done<Long> done -> {
+                acks.done(replica);
+                yield isReached() && !answered ? applied() : List.of();
+            }
+            case Outcome.Refused<Long>(Refusal refusal) -> unconfirmed(replica, refusal.detail());
+            case Outcome.Unknown<Long>(String reason) -> unconfirmed(replica, reason);
+        };
+    }
+
+    private List<WriteEffect> unconfirmed(int replica, String reason) {
+        acks.failed(replica);
+        List<WriteEffect> effects = new ArrayList<>(2);
+        effects.add(new WriteEffect.Unconfirmed(replica));
+        judge(candidates.nodes().get(replica) + ": " + reason, effects);
+        return effects;
+    }
+
+    private void judge(String last, List<WriteEffect> effects) {
+        if (acks.state() == State.IMPOSSIBLE && !answered) {
+            effects.addAll(unknown(last));
+        }
+    }
+
+    private List<WriteEffect> applied() {
+        StampedWrite made = Objects.requireNonNull(assignment);
+        boolean isUpdate = write.mutation() instanceof Mutation.Typed;
+        return answer(new WriteResult.Applied(
+                isUpdate ? ContextToken.NONE : tokens.context(partition, shownTo(made)),
+                made.replaced(),
+                storedBy(),
+                write.requestId(),
+                dot(),
+                candidates.fallbacks().entrySet().stream()
+                        .filter(fallback -> (keptFor >>> fallback.getKey() & 1) != 0)
+                        .map(Map.Entry::getValue)
+                        .toList()));
+    }
+
+    /**
+     * What the client is told that it covers. The delta of an earlier try is the whole row of today; what has come
+     * beside it is left out, since the client has not seen it, and the next put with this context must not replace it.
+     */
+    private static DotSet shownTo(StampedWrite made) {
+        Delta delta = made.delta();
+        if (!made.repeated()) {
+            return delta.context();
+        }
+        Dot own = delta.events().getFirst();
+        List<Dot> others = delta.leaves().stream()
+                .map(Leaf::dot)
+                .filter(dot -> !dot.equals(own))
+                .toList();
+        return delta.context().sparing(DotSet.of(others));
+    }
+
+    private List<WriteEffect> unknown(String last) {
+        return answered
+                ? List.of()
+                : answer(new WriteResult.Unknown(
+                        FailureMessages.unknown(subject(), candidates, acks, write.requestId(), last),
+                        storedBy(),
+                        candidates.required(),
+                        write.requestId(),
+                        dot()));
+    }
+
+    private List<WriteEffect> notApplied(Failure failure) {
+        return answer(new WriteResult.NotApplied(failure, candidates.required(), write.requestId()));
+    }
+
+    private List<WriteEffect> answer(WriteResult result) {
+        answered = true;
+        return List.of(new WriteEffect.Answer(result));
+    }
+
+    private Optional<Dot> dot() {
+        return assignment == null
+                ? Optional.empty()
+                : Optional.of(assignment.delta().events().getFirst());
+    }
+
+    private String subject() {
+        return FailureMessages.subject(write);
+    }
+}

@@ -1,0 +1,23 @@
+package io.dotkv.replication.coordinate;
+
+import io.dotkv.kernel.Delta;
+import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.route.Candidates;
+
+/** An effect of a write that the shell carries out. Replicas are indexes of its {@link Candidates}. */
+sealed interface WriteEffect {
+    /** Have the replica coordinate the mutation. */
+    record Mutate(int replica) implements WriteEffect, RunningCoordination.Call {}
+
+    /** Have the replica apply the delta. */
+    record Apply(int replica, Delta delta) implements WriteEffect, RunningCoordination.Call {}
+
+    /** Have the fallback of the replica keep the delta for it. */
+    record Keep(int replica, Delta delta) implements WriteEffect, RunningCoordination.Call {}
+
+    /** Answer the client. */
+    record Answer(WriteResult result) implements WriteEffect, RunningCoordination.Reply {}
+
+    /** The replica did not confirm a write that was assigned: it will have to catch up. */
+    record Unconfirmed(int replica) implements WriteEffect {}
+}

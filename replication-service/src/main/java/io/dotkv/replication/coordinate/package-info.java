@@ -1,0 +1,9 @@
+/**
+ * Reads, writes and scans, each with a pure coordination that maps events to effects, and a shell that carries them
+ * out: {@link io.dotkv.replication.coordinate.WriteCoordination} and
+ * {@link io.dotkv.replication.coordinate.PendingWrite}, and the same for reads and scans.
+ */
+@NullMarked
+package io.dotkv.replication.coordinate;
+
+import org.jspecify.annotations.NullMarked;

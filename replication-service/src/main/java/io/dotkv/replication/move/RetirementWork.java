@@ -1,0 +1,123 @@
+package io.dotkv.replication.move;
+
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.RetirementChange;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.route.GatheredAnswers;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Retires actors in the background: the shell of {@link RetirementDecision}. It asks all replicas for their
+ * clocks, and has the step agreed on that follows; when nothing follows, it asks less and less often.
+ *
+ * <p>On the scheduler of the layer only.
+ */
+public final class RetirementWork {
+    private static final Logger LOG = LoggerFactory.getLogger(RetirementWork.class);
+    private static final long FIRST_PAUSE_NANOS = 1_000_000_000;
+    private static final long LONGEST_PAUSE_NANOS = 30_000_000_000L;
+    private static final long GIVE_UP_NANOS = 20_000_000_000L;
+
+    private final Cluster cluster;
+    private final ReplicationPorts surroundings;
+    private @Nullable ClusterView view;
+    private @Nullable Topology topology;
+    private boolean isAsking;
+    private long askedNanos;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long nextNanos;
+
+    public RetirementWork(Cluster cluster, ReplicationPorts surroundings) {
+        this.cluster = cluster;
+        this.surroundings = surroundings;
+    }
+
+    /** The cluster is this now. */
+    public void viewed(ClusterView newer, Topology newerTopology) {
+        view = newer;
+        topology = newerTopology;
+        pauseNanos = FIRST_PAUSE_NANOS;
+        nextNanos = Math.min(nextNanos, nowNanos() + pauseNanos);
+    }
+
+    /**
+     * Called now and then, several times a second.
+     *
+     * @param isOwnReady whether the actors of earlier boots of this node can be retired
+     */
+    public void tick(boolean isOwnReady) {
+        long nowNanos = nowNanos();
+        if (isAsking && nowNanos - askedNanos > GIVE_UP_NANOS) {
+            end(false);
+        }
+        Topology current = topology;
+        if (isAsking || view == null || current == null || nowNanos - nextNanos < 0) {
+            return;
+        }
+        Optional<RetirementDecision.Target> target = RetirementDecision.target(view, isOwnReady);
+        List<ReplicaClient> replicas = target.stream()
+                .flatMap(found -> found.nodes().stream())
+                .map(current::replica)
+                .toList();
+        if (target.isEmpty() || !replicas.stream().allMatch(ReplicaClient::isReachable)) {
+            nextNanos = nowNanos + FIRST_PAUSE_NANOS;
+            return;
+        }
+        isAsking = true;
+        askedNanos = nowNanos;
+        Set<PartitionId> partitions = target.get().replicas().keySet();
+        GatheredAnswers.<List<PartitionClock>>ask(
+                replicas,
+                surroundings.scheduler(),
+                (replica, taker) -> ReplicaClient.onEnd(replica.storage().clocks(partitions), taker),
+                answers -> {
+                    // Not the answers of a round that was given up.
+                    if (isAsking && askedNanos == nowNanos) {
+                        answered(target.get(), answers);
+                    }
+                });
+    }
+
+    private void answered(RetirementDecision.Target target, Map<ReplicaClient, Outcome<List<PartitionClock>>> answers) {
+        Map<NodeId, List<PartitionClock>> clocks = GatheredAnswers.done(answers);
+        Optional<Agreement> agreement = Optional.ofNullable(view).flatMap(ClusterView::agreement);
+        if (clocks.size() < answers.size() || agreement.isEmpty()) {
+            end(false);
+            return;
+        }
+        long attempt = surroundings.random().nextLong();
+        Optional<RetirementChange> change =
+                RetirementDecision.next(agreement.get(), target, clocks, attempt == 0 ? 1 : attempt);
+        if (change.isEmpty()) {
+            end(false);
+            return;
+        }
+        LOG.debug("Retirement of the actors before {}: {}.", target.first(), change.get());
+        var _ = cluster.agreeOn(agreement.get().clusterId(), change.get())
+                .whenComplete((done, failure) -> surroundings.scheduler().execute(() -> end(failure == null)));
+    }
+
+    private void end(boolean isStep) {
+        isAsking = false;
+        pauseNanos = isStep ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+        nextNanos = nowNanos() + pauseNanos / 2 + surroundings.random().nextInt((int) (pauseNanos / 1000)) * 1000L;
+    }
+
+    private long nowNanos() {
+        return surroundings.clock().monotonicNanos();
+    }
+}

@@ -1,0 +1,42 @@
+package io.dotkv.storage.api;
+
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.Retirements;
+import java.util.List;
+
+/**
+ * The assignment of a storage: the cluster and node that it belongs to, its partitions, and its boot.
+ *
+ * @param clusterId the cluster, 32 hexadecimal digits
+ * @param node the name of the node it works for
+ * @param nodeNumber the number of that node in dots
+ * @param boot the boot that was agreed on for this process; 0 while there is none: then it coordinates nothing
+ * @param formerLife the life of the storage process that had the node's boot before, as far as is known, 0 for none: a
+ *     disk that does not know it is empty or a copy, and lacks what was written since
+ * @param placement the placement number
+ * @param partitions the number of partitions of the cluster
+ * @param held the partitions of which this storage has a replica
+ * @param handedOver released partitions of which the replicas that are left have everything: their data is deleted
+ * @param retirements what was agreed on about retired actors
+ */
+public record Assignment(
+        String clusterId,
+        NodeId node,
+        int nodeNumber,
+        int boot,
+        long formerLife,
+        long placement,
+        int partitions,
+        List<HeldPartition> held,
+        List<ReleasedPartition> handedOver,
+        Retirements retirements) {
+    public Assignment {
+        held = List.copyOf(held);
+        handedOver = List.copyOf(handedOver);
+    }
+
+    /** Whether any other node has a copy of a partition. */
+    public boolean hasDonors() {
+        return held.stream().anyMatch(partition -> partition.donors().needed() > 0);
+    }
+}

@@ -1,0 +1,188 @@
+package io.dotkv.storage.api;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
+import io.dotkv.storage.api.feed.FeedFilter;
+import io.dotkv.storage.api.feed.FeedPosition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * The requests of the storage layer. Each of the data path carries the placement number, the version of the layout that
+ * it was made under, and a deadline in monotonic nanoseconds of this process.
+ */
+public final class Requests {
+    private Requests() {}
+
+    /** Reads the row of a key. */
+    public record Read(long placement, Key key, long deadlineNanos) {}
+
+    /**
+     * Changes a key.
+     *
+     * @param requestId names the mutation: the same id within 20 minutes gives the same dots again
+     */
+    public record Mutate(long placement, Key key, Mutation<DotSet> mutation, String requestId, long deadlineNanos) {
+        /** A put of a plain value, or a deletion. */
+        public Mutate(
+                long placement,
+                Key key,
+                Optional<Bytes> payload,
+                Optional<DotSet> context,
+                String requestId,
+                long deadlineNanos) {
+            this(placement, key, new Mutation.Replace<>(payload, context), requestId, deadlineNanos);
+        }
+
+        /** The new plain value; empty for all that is no put. */
+        public Optional<Bytes> payload() {
+            return mutation.payload();
+        }
+
+        /** What a put or deletion replaces; empty to replace everything that the replica has seen. */
+        public Optional<DotSet> context() {
+            return mutation.context();
+        }
+    }
+
+    /**
+     * Applies a delta of another replica.
+     *
+     * @param requestId the id of the mutation that made the delta; empty for a repair
+     */
+    public record Apply(long placement, Delta delta, String requestId, long deadlineNanos) {}
+
+    /**
+     * Reads a page of rows in byte order of the key. It skips reserved keys, unless the prefix is reserved.
+     *
+     * @param placement 0 for a look at this storage alone, which votes for nothing
+     * @param after keys after this one only; empty to begin with the first
+     * @param prefix keys that begin with this only
+     * @param limit at most so many rows
+     * @param partitions of these partitions; of all held ones when empty
+     * @param range the bounds, and the direction in which keys follow {@code after}
+     */
+    public record Scan(
+            long placement,
+            Bytes after,
+            Bytes prefix,
+            int limit,
+            Set<PartitionId> partitions,
+            long deadlineNanos,
+            ScanRange range) {
+        /** An ascending scan without bounds. */
+        public Scan(
+                long placement, Bytes after, Bytes prefix, int limit, Set<PartitionId> partitions, long deadlineNanos) {
+            this(placement, after, prefix, limit, partitions, deadlineNanos, ScanRange.ALL);
+        }
+    }
+
+    /**
+     * Asks for what is missing.
+     *
+     * @param node the number of the node that asks
+     * @param clocks its clocks, of the partitions to compare
+     * @param wallMillis its wall time, or 0. Values are removed when they have expired for a majority
+     */
+    public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis) {
+        /** No node has this number, so the pull is not recorded as the progress of a peer. */
+        private static final int BACKUP = Integer.MAX_VALUE;
+
+        /** A pull that does not tell the time. */
+        public Pull(long placement, int node, List<PartitionClock> clocks) {
+            this(placement, node, clocks, 0);
+        }
+
+        /** Asks for all rows of a partition from one snapshot. It changes nothing at the replica. */
+        public static Pull ofBackup(long placement, PartitionId partition) {
+            return new Pull(
+                    placement,
+                    BACKUP,
+                    List.of(new PartitionClock(partition, DotSet.EMPTY, "backup", false, List.of())));
+        }
+
+        public boolean isOfBackup() {
+            return node == BACKUP;
+        }
+    }
+
+    /** Asks for the changes behind these positions. */
+    public record Changes(FeedFilter filter, SortedMap<PartitionId, FeedPosition> positions) {}
+
+    /**
+     * Asks for digests of consecutive ranges of a partition's keys. A range ends after so many rows, and at each of the
+     * ends; the last may end earlier, when the answer has become large.
+     *
+     * @param common only leaves with these dots count: what the replicas to be compared all cover
+     * @param after keys after this one only; empty to begin with the first
+     * @param ends where ranges end, ascending, the last one also the answer; empty for the end of the partition, which
+     *     may be the last. With none, the answer goes as far as it may become large
+     * @param rowsPerRange at least 1; 1 for a digest of each row
+     * @param liveAtMillis leaves that have expired at this wall time do not count
+     */
+    public record Digest(
+            long placement,
+            PartitionId partition,
+            DotSet common,
+            Bytes after,
+            List<Bytes> ends,
+            int rowsPerRange,
+            long liveAtMillis,
+            long deadlineNanos) {
+        /** At most so many ends. */
+        public static final int MOST_ENDS = 4_000;
+
+        public Digest {
+            ends = List.copyOf(ends);
+        }
+
+        /** Digests in which expired leaves count. */
+        public Digest(
+                long placement,
+                PartitionId partition,
+                DotSet common,
+                Bytes after,
+                List<Bytes> ends,
+                int rowsPerRange,
+                long deadlineNanos) {
+            this(placement, partition, common, after, ends, rowsPerRange, 0, deadlineNanos);
+        }
+    }
+
+    /**
+     * Keeps a write for a replica on another node.
+     *
+     * @param registration since which version of the agreed state the storage's node keeps writes for others, as far as
+     *     the caller knows
+     * @param node the number of the node that the write is for
+     * @param requestId the id of the mutation that made the delta
+     */
+    public record KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos) {}
+
+    /**
+     * Asks for writes that are kept for a node.
+     *
+     * @param closed nothing is kept any more under this registration or an earlier one
+     * @param node the number of the node that they are for
+     * @param delivered ids of hints for that node, which are deleted
+     */
+    public record NextHints(long closed, int node, List<Long> delivered) {
+        public NextHints {
+            delivered = List.copyOf(delivered);
+        }
+    }
+
+    /**
+     * Replaces the row of a key if it is damaged.
+     *
+     * @param row the join of what other replicas export of the key
+     * @param acceptsLoss whether to replace it although it may hold an event that none of them has
+     */
+    public record Mend(long placement, Key key, Row row, boolean acceptsLoss, long deadlineNanos) {}
+}

@@ -1,0 +1,150 @@
+package io.dotkv.storage.api.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A storage engine: an ordered map with atomic batches and snapshots. The port between the replica, which decides what
+ * is kept, and RocksDB or memory.
+ */
+public interface Engine extends View, AutoCloseable {
+    /** What {@link #getCached} answers when it would have to read the disk. Never a stored value. */
+    byte[] NOT_CACHED = new byte[0];
+
+    /** {@code rocksdb} or {@code memory}. */
+    String name();
+
+    /** Like {@link #get}, but never reads the disk: answers {@link #NOT_CACHED}, the very array, instead. */
+    byte @Nullable [] getCached(byte[] key);
+
+    /** Whether an answer of {@link #getCached} is {@link #NOT_CACHED}. */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isNotCached(byte @Nullable [] answer) {
+        return answer == NOT_CACHED;
+    }
+
+    /**
+     * Carries out a batch, all of it or nothing, also across a crash; a reader sees all of it or nothing.
+     *
+     * @param sync whether it must survive the loss of power before this returns
+     * @throws EngineException when it failed; what is on the disk is then unknown until the engine is opened again
+     */
+    void write(Batch batch, boolean sync);
+
+    /** Makes everything written so far survive the loss of power. */
+    void sync();
+
+    /** The state as it is now, unchanged by later writes. Close it soon: it keeps old data alive. */
+    Snapshot snapshot();
+
+    /**
+     * Whether a write would have to wait at present until the engine has worked off those before. May wait for a moment
+     * itself.
+     */
+    boolean isStalled();
+
+    /**
+     * Whether a part of what is stored was found to be unreadable, so that the engine is to be rebuilt when it is
+     * opened next.
+     */
+    default boolean isDamaged() {
+        return false;
+    }
+
+    /** Bytes on disk; 0 for memory. */
+    long diskBytes();
+
+    /** What is free on the disk; {@link Long#MAX_VALUE} for memory. */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** About how many bytes the keys and values from the first key, inclusive, to the second, exclusive, take. */
+    long bytesWithin(byte[] from, byte[] to);
+
+    /** These keys were deleted: the engine is to give back their space soon. Does not wait for that. */
+    default void reclaim(byte[] from, byte[] to) {}
+
+    /**
+     * Keeps the data as it is now beside itself, for people, unless a copy of another time is there.
+     *
+     * @return where it is, in words
+     */
+    default String keepCopy() {
+        return "nothing is kept, since the data is only in memory";
+    }
+
+    /** Ends it. Waits for a while until cursors and snapshots are closed; a call that comes later is refused. */
+    @Override
+    void close();
+
+    /** A view that does not change. */
+    interface Snapshot extends View, AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /** Changes of the map, one after the other. */
+    interface Changes {
+        void put(byte[] key, byte[] value);
+
+        void delete(byte[] key);
+
+        /** Deletes the keys from the first, inclusive, to the second, exclusive, which is not below the first. */
+        void deleteRange(byte[] from, byte[] to);
+    }
+
+    /** Changes that are carried out together, in order. */
+    final class Batch implements Changes {
+        private final List<Consumer<Changes>> changes;
+        private long freedBytes;
+
+        public Batch() {
+            this(new ArrayList<>());
+        }
+
+        private Batch(List<Consumer<Changes>> changes) {
+            this.changes = changes;
+        }
+
+        @Override
+        public void put(byte[] key, byte[] value) {
+            changes.add(to -> to.put(key, value));
+        }
+
+        @Override
+        public void delete(byte[] key) {
+            changes.add(to -> to.delete(key));
+        }
+
+        @Override
+        public void deleteRange(byte[] from, byte[] to) {
+            changes.add(map -> map.deleteRange(from, to));
+        }
+
+        /** Notes that its changes delete values of this size, so that the engine can give back their space. */
+        public void frees(long bytes) {
+            freedBytes += bytes;
+        }
+
+        public long freedBytes() {
+            return freedBytes;
+        }
+
+        public boolean isEmpty() {
+            return changes.isEmpty();
+        }
+
+        /** The batch with only the first so many of the changes. */
+        public Batch first(int count) {
+            return new Batch(changes.subList(0, Math.min(count, changes.size())));
+        }
+
+        /** Carries the changes out. */
+        public void applyTo(Changes map) {
+            changes.forEach(change -> change.accept(map));
+        }
+    }
+}

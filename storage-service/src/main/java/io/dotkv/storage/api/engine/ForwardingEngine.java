@@ -1,0 +1,87 @@
+package io.dotkv.storage.api.engine;
+
+import org.jspecify.annotations.Nullable;
+
+/** An engine that passes everything on to another one. For engines that differ from another in a few methods. */
+public class ForwardingEngine implements Engine {
+    private final Engine engine;
+
+    protected ForwardingEngine(Engine engine) {
+        this.engine = engine;
+    }
+
+    @Override
+    public String name() {
+        return engine.name();
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        return engine.get(key);
+    }
+
+    @Override
+    public byte @Nullable [] getCached(byte[] key) {
+        return engine.getCached(key);
+    }
+
+    @Override
+    public Cursor scan(byte[] from, byte[] to) {
+        return engine.scan(from, to);
+    }
+
+    @Override
+    public void write(Batch batch, boolean sync) {
+        engine.write(batch, sync);
+    }
+
+    @Override
+    public void sync() {
+        engine.sync();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return engine.snapshot();
+    }
+
+    @Override
+    public boolean isStalled() {
+        return engine.isStalled();
+    }
+
+    @Override
+    public boolean isDamaged() {
+        return engine.isDamaged();
+    }
+
+    @Override
+    public long diskBytes() {
+        return engine.diskBytes();
+    }
+
+    @Override
+    public long freeBytes() {
+        return engine.freeBytes();
+    }
+
+    @Override
+    public long bytesWithin(byte[] from, byte[] to) {
+        return engine.bytesWithin(from, to);
+    }
+
+    @Override
+    public void reclaim(byte[] from, byte[] to) {
+        engine.reclaim(from, to);
+    }
+
+    @Override
+    public String keepCopy() {
+        return engine.keepCopy();
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.dotkv.storage.api.strict;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import java.util.List;
+
+/**
+ * A call of the protocol for strict keys to one replica. {@code docs/decisions/0034-strict-keys.md} has the protocol.
+ *
+ * @param placement the version of the layout that it was made under
+ * @param key the row of the group
+ * @param ballot the replica promises it first, and from then on confirms no lower one
+ */
+public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step step, long deadlineNanos) {
+    /** What the replica does. */
+    public sealed interface Step {}
+
+    /** Answers its row. With {@link PartitionBallot#NONE} this is a read. */
+    public record Prepare() implements Step {}
+
+    /**
+     * A read that first waits for a proposal above a version of the group, for about half of its time. The replica may
+     * also answer at once.
+     */
+    public record Await(long version) implements Step {}
+
+    /**
+     * Applies a transaction and proposes the result. It takes a ballot of its own if it has none, unless it knows a
+     * ballot of another node that the caller does not know.
+     *
+     * @param epoch the version of the agreed state that the caller has
+     * @param partitionPlacement the version of the partition's placement in that state
+     * @param promises what a majority has answered to the prepare of the call's ballot; usually empty
+     */
+    public record Propose(
+            long epoch,
+            long partitionPlacement,
+            Transaction transaction,
+            TransactionId id,
+            List<PaxosReply.Promised> promises)
+            implements Step {}
+
+    /**
+     * Stores a proposal durably, and confirms the ballot afterwards.
+     *
+     * @param row empty for the proposer, which has it
+     * @param deletedVersion the version of the group if it has no keys, else 0
+     */
+    public record Accept(Row row, long deletedVersion) implements Step {}
+
+    /** Answers all events that it has, also those not yet written. A former replica answers once it has no data. */
+    public record Drain() implements Step {}
+
+    /**
+     * Removes the row of an empty group.
+     *
+     * @param version of the group, which was chosen under the ballot
+     * @param drained contains every proposal of a lower ballot that any replica can ever get
+     */
+    public record Remove(long version, DotSet drained) implements Step {}
+
+    /**
+     * Asks whether the member can read proposals of the second format. It is accepted when the member's own replication
+     * layer has asked too, because that can be another process. The key does not matter.
+     */
+    public record Probe(boolean isOfOwnLayer) implements Step {}
+
+    /** About how much memory it holds. */
+    public long sizeBytes() {
+        return switch (step) {
+            case Propose propose ->
+                propose.transaction.sizeBytes()
+                        + propose.promises.stream()
+                                .mapToLong(promise -> promise.row().weightBytes())
+                                .sum();
+            case Accept accept -> 512 + accept.row.weightBytes();
+            case Prepare _, Await _, Drain _, Remove _, Probe _ -> 512;
+        };
+    }
+}

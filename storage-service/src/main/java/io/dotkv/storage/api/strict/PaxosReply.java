@@ -1,0 +1,50 @@
+package io.dotkv.storage.api.strict;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Row;
+import java.util.List;
+
+/** The answer of a replica to a {@link PaxosCall}. */
+public sealed interface PaxosReply {
+    /** The highest ballot that the replica has promised. */
+    PartitionBallot ballot();
+
+    /** The row that it carries, if any. */
+    default Row row() {
+        return Row.EMPTY;
+    }
+
+    /**
+     * The answer to a prepare. The ballot was read after the row.
+     *
+     * @param clock covers all proposals that the replica has confirmed; empty for a read
+     * @param deletedVersion the highest version of a group without keys that it has accepted
+     * @param ages what it knows of the age of proposals; empty for a read
+     */
+    record Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion, List<ProposalAges.Age> ages)
+            implements PaxosReply {
+        /** Of a replica that knows no ages. */
+        public Promised(PartitionBallot ballot, Row row, DotSet clock, long deletedVersion) {
+            this(ballot, row, clock, deletedVersion, List.of());
+        }
+    }
+
+    /** The proposer needs the promises of a majority for its ballot. */
+    record Unprepared(PartitionBallot ballot) implements PaxosReply {}
+
+    /**
+     * The state that a majority has to accept. It may not be durable at the proposer yet.
+     *
+     * @param ageMillis how long ago the proposal in the row was made
+     */
+    record Proposed(PartitionBallot ballot, Row row, long ageMillis) implements PaxosReply {}
+
+    /** The accept or the removal is durable, and no higher ballot was promised before that. */
+    record Accepted(PartitionBallot ballot) implements PaxosReply {}
+
+    /** The answer to a drain, by a process with this boot. */
+    record Drained(PartitionBallot ballot, DotSet clock, int boot) implements PaxosReply {}
+
+    /** The replica does not do it under the caller's ballot. */
+    record Rejected(PartitionBallot ballot) implements PaxosReply {}
+}

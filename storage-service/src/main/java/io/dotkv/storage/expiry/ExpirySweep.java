@@ -1,0 +1,152 @@
+package io.dotkv.storage.expiry;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.feed.HistoryWriter;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/**
+ * Removes the leaves of a replica that have expired. This needs no event and leaves no tombstone: every replica does
+ * the same, and the clock covers what is gone. Strict keys expire by a proposal, so their rows are only collected here.
+ *
+ * <p>One thread, the shard's; {@link #takeDueGroups} from any.
+ */
+public final class ExpirySweep {
+    private static final long RETRY_MILLIS = 5_000;
+    private static final int MOST_GROUPS = 256;
+    private static final int MANY_ROWS = 1_000;
+
+    /** A larger row counts as several, because a batch holds its rows in memory. */
+    private static final int ROW_BYTES = 4 << 10;
+
+    private final RowWriter rows;
+    private final HistoryWriter history;
+    private final ExpiryIndex index;
+    private final Runnable reclaim;
+    private final BlockingQueue<Key> dueGroups = new LinkedBlockingQueue<>(MOST_GROUPS);
+    private long removed;
+    private int spent;
+    private final LongAdder expiredRows = new LongAdder();
+
+    /** No mark is before this wall time; 0 while there are no marks. */
+    private volatile long sweptMillis;
+
+    public ExpirySweep(RowWriter rows, HistoryWriter history, Engine engine, EngineKeys keys) {
+        this.rows = rows;
+        this.history = history;
+        this.index = new ExpiryIndex(keys, engine);
+        this.reclaim = () -> engine.reclaim(keys.start(), keys.end());
+    }
+
+    public HistoryWriter history() {
+        return history;
+    }
+
+    public ExpiryIndex index() {
+        return index;
+    }
+
+    /** From how many rows of clients it has removed values. Any thread. */
+    public long expiredRows() {
+        return expiredRows.sum();
+    }
+
+    /** Upper bound of the time for which a removal has been due. Any thread. */
+    public long lagMillis(long nowMillis) {
+        long swept = sweptMillis;
+        return swept == 0 ? 0 : Math.max(0, nowMillis - swept);
+    }
+
+    /** Moves up to so many rows of strict keys that are due to a list. */
+    public void takeDueGroups(List<Key> into, int limit) {
+        dueGroups.drainTo(into, limit);
+    }
+
+    /**
+     * Stages what is due, for up to so many rows. Returns how many it looked at.
+     *
+     * @param passedMillis a time that has passed for a majority of the replicas
+     */
+    public int sweep(Actor own, long nowMillis, long passedMillis, int limit, Consumer<Key> onDamage) {
+        // While more rows expire, their writes cause compactions. After the last ones nothing else would.
+        if (removed >= MANY_ROWS && index.isEmpty()) {
+            removed = 0;
+            reclaim.run();
+        }
+        List<ExpiryIndex.Mark> marks;
+        try {
+            marks = index.take(passedMillis, limit);
+        } catch (DamagedDataException e) {
+            // The engine has noted it, and is rebuilt at the next start.
+            return 0;
+        }
+        if (!index.isChanged() && marks.size() < limit) {
+            sweptMillis = index.isEmpty() ? 0 : passedMillis;
+        }
+        spent = 0;
+        for (ExpiryIndex.Mark mark : marks) {
+            sweptMillis = mark.millis();
+            if (spent >= limit) {
+                index.putBack(mark);
+                break;
+            }
+            spent++;
+            long againMillis;
+            try {
+                againMillis = mark.millis() == ExpiryIndex.RESTATE && !KeySpace.isGroup(mark.key())
+                        ? restate(own, mark.key())
+                        : expire(own, mark.key(), nowMillis, passedMillis);
+            } catch (DamagedRowException e) {
+                onDamage.accept(e.key());
+                againMillis = passedMillis + RETRY_MILLIS;
+            }
+            index.move(mark.key(), mark.millis(), againMillis);
+        }
+        return spent;
+    }
+
+    /** Tells the other replicas what the row has lost. Under a key with a history, each removal is an event already. */
+    private long restate(Actor own, Key key) throws DamagedRowException {
+        if (!history.keeps(key)) {
+            Row row = rows.row(key);
+            spent += (int) (row.weightBytes() / ROW_BYTES);
+            rows.rewrite(own, key, row, row.leaves());
+        }
+        return 0;
+    }
+
+    /** Returns when to look at the row again if it stays overdue, else 0. */
+    private long expire(Actor own, Key key, long nowMillis, long passedMillis) throws DamagedRowException {
+        Row row = rows.row(key);
+        spent += (int) (row.weightBytes() / ROW_BYTES);
+        long dueMillis = ExpiryIndex.dueMillis(key, row);
+        if (dueMillis == 0 || dueMillis > passedMillis) {
+            return 0;
+        }
+        if (KeySpace.isGroup(key)) {
+            var _ = dueGroups.offer(key);
+            return passedMillis + Math.max(RETRY_MILLIS, passedMillis - dueMillis);
+        }
+        Row live = row.liveAt(passedMillis - ExpiryIndex.GRACE_MILLIS);
+        if (history.keeps(key)) {
+            history.rewrite(own, key, row, live.leaves(), nowMillis, true);
+        } else {
+            rows.staging().change(key, row, live);
+        }
+        removed++;
+        expiredRows.add(key.isReserved() ? 0 : 1);
+        return 0;
+    }
+}

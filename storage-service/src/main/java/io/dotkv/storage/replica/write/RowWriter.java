@@ -1,0 +1,355 @@
+package io.dotkv.storage.replica.write;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Renewal;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.types.Addition;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.feed.history.HistorySweep;
+import io.dotkv.storage.replica.pull.FullAnswers;
+import io.dotkv.storage.replica.pull.PullTaker;
+import io.dotkv.storage.replica.retry.WriteIdTable;
+import io.dotkv.storage.replica.retry.WriteIds;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.EventLog;
+import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.store.ResidualSweep;
+import io.dotkv.storage.replica.store.RetiredActors;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins deltas into the rows and the clock of a replica, staged for its next batch. All changes of a replica pass here:
+ * those of own clients, those of other replicas, and those of the upkeep.
+ *
+ * <p>One thread.
+ */
+public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
+    private final Engine engine;
+    private final PartitionStore store;
+    private final EventLog log;
+    private final RetiredActors retired;
+    private final FullAnswers answers;
+    private final RecentWrites recent = new RecentWrites();
+    private final SiblingCount siblings = new SiblingCount();
+    private final Staging staging = new Staging(recent, siblings);
+    private final ResidualSweep residuals;
+    private final WriteIdTable writes;
+    private final WriteIds writeIds;
+    private long issuedBefore;
+    private @Nullable OpenRange range;
+
+    /**
+     * The range of a full answer that is being joined. Its events enter the clock together: rows come in order of key,
+     * so the clock has up to one gap for each row, and each change of it copies all gaps.
+     *
+     * @param present the keys that had a row before
+     */
+    private record OpenRange(Set<Key> present, Set<Dot> events) {}
+
+    /** @param answers the full answers to pulls that are under way, which cover more than clock and rows say */
+    public RowWriter(Engine engine, PartitionStore store, EventLog log, RetiredActors retired, FullAnswers answers) {
+        this.engine = engine;
+        this.store = store;
+        this.log = log;
+        this.retired = retired;
+        this.answers = answers;
+        this.residuals = new ResidualSweep(store);
+        this.writes = new WriteIdTable(store.keys(), engine);
+        this.writeIds = new WriteIds(writes, store.unnamed(engine));
+        store.forEachResidual(engine, recent::residualCame);
+    }
+
+    /** The clock as of the last staged change. */
+    @Override
+    public DotSet clock() {
+        return log.clock();
+    }
+
+    public EventLog log() {
+        return log;
+    }
+
+    public FullAnswers answers() {
+        return answers;
+    }
+
+    public Staging staging() {
+        return staging;
+    }
+
+    /** What happened with siblings here. Any thread. */
+    public SiblingCount siblings() {
+        return siblings;
+    }
+
+    /** The writes that are recognised when they are tried again. */
+    public WriteIdTable writes() {
+        return writes;
+    }
+
+    /** By which names events were asked for. */
+    public WriteIds writeIds() {
+        return writeIds;
+    }
+
+    /** The row as of the last staged change, with its residual context. */
+    public Row row(Key key) throws DamagedRowException {
+        Row staged = staging.row(key);
+        return staged != null ? staged : store.row(engine, key);
+    }
+
+    /** The keys with a prefix that have a stored or a staged row. */
+    public Set<Key> keys(Bytes prefix) {
+        Set<Key> keys = new LinkedHashSet<>();
+        try (Cursor stored = store.rows(engine, Bytes.EMPTY, prefix)) {
+            while (stored.next()) {
+                keys.add(EngineKeys.keyOf(stored.key()));
+            }
+        }
+        staging.keys().stream().filter(key -> key.bytes().startsWith(prefix)).forEach(keys::add);
+        return keys;
+    }
+
+    /** This process has issued events up to this one before. */
+    public void continuesAfter(long counter) {
+        issuedBefore = counter;
+    }
+
+    /** The counter of the last event that an actor of this process has issued here. */
+    public long lastIssued(Actor own) {
+        return Math.max(issuedBefore, clock().highest(own));
+    }
+
+    /** The next dot of an actor of this process. */
+    @Override
+    public Dot next(Actor own) {
+        return new Dot(own, lastIssued(own) + 1);
+    }
+
+    /**
+     * Stages a delta.
+     *
+     * @return the number of events that were new; -1 when one of them is of a retired actor and is not taken any more:
+     *     then nothing is staged
+     */
+    @Override
+    public int apply(Delta delta) throws DamagedRowException {
+        return apply(delta, false);
+    }
+
+    /** @param isWrite whether the delta is that of one write, and not the state of a row */
+    public int apply(Delta delta, boolean isWrite) throws DamagedRowException {
+        if (!admits(delta)) {
+            return -1;
+        }
+        int before = staging.eventCount();
+        if (range != null) {
+            joinForeign(delta, range.present.contains(delta.key()) ? row(delta.key()) : Row.EMPTY, isWrite);
+        } else if (overwritesUnread(delta)) {
+            enterClock(delta);
+            writes.unsettle(delta.key());
+            staging.overwrite(delta.key(), new Row(delta.leaves(), delta.context()).strip(clock()));
+        } else {
+            joinForeign(delta, row(delta.key()), isWrite);
+        }
+        notePuts(delta);
+        return staging.eventCount() - before;
+    }
+
+    /**
+     * A replica that missed a renewal removes the leaf at its old expiry, without an event. No pull would tell that to
+     * the replicas that keep it. So wherever a renewed leaf meets its removal, the row is written again as an event.
+     */
+    private void joinForeign(Delta delta, Row before, boolean isWrite) {
+        DotSet known = clock();
+        Row after = join(delta, before);
+        if (losesRenewal(delta.leaves(), after, known)
+                || (!isWrite && losesRenewal(before.leaves(), after, DotSet.EMPTY))) {
+            staging.restate(delta.key());
+        }
+    }
+
+    private static boolean losesRenewal(List<Leaf> leaves, Row after, DotSet except) {
+        for (Leaf leaf : leaves) {
+            Renewal renewal = leaf.renewal();
+            if (renewal != null
+                    && !except.contains(renewal.dot())
+                    && after.leaf(leaf.dot()).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * A put has replaced at most what the delta that brings it covers, also if that is a whole row. With this, any
+     * replica can settle a retry, also when the node that accepted it holds the partition no longer.
+     */
+    private void notePuts(Delta delta) {
+        for (Leaf leaf : delta.leaves()) {
+            WriteId name = leaf.path().isEmpty() ? writeIds.nameOf(leaf.dot()) : null;
+            if (name != null) {
+                writes.replaced(name, leaf.dot().actor(), delta.context());
+            }
+        }
+    }
+
+    @Override
+    public void inRange(Set<Key> present, Runnable work) {
+        Set<Dot> events = new LinkedHashSet<>();
+        range = new OpenRange(present, events);
+        try {
+            work.run();
+        } finally {
+            range = null;
+            log.takeAll(events);
+        }
+    }
+
+    /** Whether none of the events of a delta that are new here is of a retired actor. */
+    public boolean admits(Delta delta) {
+        return retired.admits(delta, clock());
+    }
+
+    /**
+     * Whether the delta is a new value that replaces the row, whatever the row holds. Values only: readers tell a batch
+     * that is being written from the row that it overwrites by the new leaf.
+     */
+    private boolean overwritesUnread(Delta delta) {
+        return delta.leaves().size() == 1
+                && !clock().contains(delta.leaves().getFirst().dot())
+                && !staging.changes(delta.key())
+                && answers.areNone()
+                && recent.isAllCovered(delta.key(), clock(), delta.context());
+    }
+
+    /**
+     * Stages a delta for a row that was read.
+     *
+     * @return the row after it
+     */
+    public Row join(Delta delta, Row before) {
+        // What is covered is judged by the clock as it was before the delta's own events enter it.
+        DotSet cover = before.context().union(clock());
+        Row joined = before.join(delta.leaves(), delta.context(), cover);
+        DotSet copied = answers.covered(delta.key());
+        if (!copied.isEmpty()) {
+            // The row keeps why a leaf is dead: the event that replaced it may be discarded before the copy ends.
+            Row fewer = before.join(delta.leaves(), delta.context(), cover.union(copied));
+            joined = fewer.leaves().size() == joined.leaves().size()
+                    ? joined
+                    : new Row(fewer.leaves(), fewer.context().union(copied));
+        }
+        enterClock(delta);
+        Row after = joined.strip(clock());
+        noteResets(delta.key(), before, after);
+        writes.unsettle(delta.key());
+        staging.change(delta.key(), before, after);
+        return after;
+    }
+
+    /**
+     * Writes a row anew with these leaves alone, as an event that covers all that the row covers. It carries the whole
+     * row: what it takes away must not reach a replica without what has superseded it.
+     */
+    @Override
+    public void rewrite(Actor own, Key key, Row row, List<Leaf> leaves) {
+        Dot dot = next(own);
+        join(new Delta(key, leaves, row.fill(clock()).context().with(dot), List.of(dot)), row);
+    }
+
+    /**
+     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows. Skips damaged ones:
+     * whoever reads them is told.
+     *
+     * @return how many rows it looked at
+     */
+    public int strip(int limit) {
+        List<Key> keys = recent.areNoResiduals() ? List.of() : residuals.next(engine, clock().base(), limit);
+        for (Key key : keys) {
+            try {
+                Row row = store.row(engine, key);
+                staging.change(key, row, row.strip(clock()));
+            } catch (DamagedRowException e) {
+                // Its reader is told; here it must not hold up the others.
+            }
+        }
+        return keys.size();
+    }
+
+    /** The keys of the stored rows with a residual context that passes a test. Skips damaged ones. */
+    public List<Key> residuals(Predicate<DotSet> test) {
+        List<Key> passing = new ArrayList<>();
+        store.forEachResidual(engine, key -> {
+            try {
+                if (test.test(store.row(engine, key).context())) {
+                    passing.add(key);
+                }
+            } catch (DamagedRowException e) {
+                // Its reader is told.
+            }
+        });
+        return passing;
+    }
+
+    /** Stages a delta in place of a row that is damaged, whatever the clock covers. */
+    public void replaceDamaged(Delta delta) {
+        answers.giveUp();
+        enterClock(delta);
+        writes.unsettle(delta.key());
+        staging.replaceDamaged(
+                delta.key(),
+                store.isMarkedResidual(engine, delta.key()),
+                new Row(delta.leaves(), delta.context()).strip(clock()));
+    }
+
+    /** Remembers which shares of counters go without a newer share of the same actor. */
+    private void noteResets(Key key, Row before, Row after) {
+        for (Leaf leaf : before.leaves()) {
+            if (!leaf.path().isEmpty()
+                    && after.leaf(leaf.dot()).isEmpty()
+                    && Addition.isCounter(leaf.path())
+                    && after.leaves().stream().noneMatch(newer -> isSameShare(newer, leaf))) {
+                WriteId name = WriteId.ofReset(key, leaf.path());
+                writes.change(name, writes.find(name).with(leaf.dot()));
+            }
+        }
+    }
+
+    private static boolean isSameShare(Leaf left, Leaf leaf) {
+        return left.path().equals(leaf.path())
+                && left.dot().actor().equals(leaf.dot().actor());
+    }
+
+    private void enterClock(Delta delta) {
+        delta.events().forEach(event -> take(event, delta.key()));
+        // A leaf has come with its whole event, named among the events or not; outside the clock no pull would find it.
+        delta.leaves().forEach(leaf -> take(leaf.dot(), delta.key()));
+    }
+
+    private void take(Dot dot, Key key) {
+        boolean isNew = range == null ? log.take(dot) : !clock().contains(dot) && range.events.add(dot);
+        WriteId called = writeIds.nameOf(dot);
+        if (isNew) {
+            recent.event(dot, key);
+            staging.event(dot, key, called);
+        }
+        if (writeIds.taken(dot, key, isNew) && called != null && log.hasRecord(dot)) {
+            staging.name(dot, key, called);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.dotkv.storage.strict;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.MultiValueRegister;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.storage.api.strict.BallotPromise;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.GroupWaits;
+import io.dotkv.storage.api.strict.PartitionBallot;
+import io.dotkv.storage.api.strict.PaxosCall;
+import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.api.strict.Proposal;
+import io.dotkv.storage.api.strict.ProposalAges;
+import io.dotkv.storage.api.strict.Receipt;
+import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proposer of a replica for the strict keys of its partition. It applies transactions to its own rows, one after
+ * the other, and does not wait until one is chosen: each proposal contains those before it.
+ *
+ * <p>Its ballot is prepared once for all keys. When the replica has every event that a majority had at its promise, it
+ * has all that was chosen. Until then each call brings the rows of that majority, as in plain CASPaxos. Pages of
+ * receipts do not come that way, so a transaction that needs them has to wait.
+ *
+ * <p>Source: Rystsov, <i>CASPaxos: Replicated State Machines without logs</i>, 2018.
+ *
+ * <p>One thread, the shard's.
+ */
+public final class GroupProposer {
+    /** How long transactions wait for the pulls of the replica, before they try another one. */
+    private static final long CATCH_UP_MILLIS = 2_000;
+
+    private final RowWriter rows;
+    private final BallotPromise promise = new BallotPromise();
+    private final ProposalAges ages = new ProposalAges();
+    private final GroupWaits waits = new GroupWaits();
+    private PartitionBallot ballot = PartitionBallot.NONE;
+
+    /** What a majority had when it promised the ballot; null before that. */
+    private @Nullable DotSet prepared;
+
+    private long ballotMillis;
+    private ArchivedReceipts pages;
+
+    public GroupProposer(RowWriter rows) {
+        this.rows = rows;
+        this.pages = new ArchivedReceipts(rows);
+    }
+
+    /** What the replica has promised as an acceptor. Any thread. */
+    public BallotPromise promise() {
+        return promise;
+    }
+
+    /** The calls that wait for a change of a group. Any thread. */
+    public GroupWaits waits() {
+        return waits;
+    }
+
+    /** What the replica knows of the age of proposals. Any thread. */
+    public List<ProposalAges.Age> ages(Clock clock) {
+        return ages.at(monotonicMillis(clock));
+    }
+
+    /** The proposals in a row have arrived. Any thread. */
+    public void received(Row row, Clock clock) {
+        for (Leaf leaf : row.leaves()) {
+            Proposal.timeOf(leaf.payload()).ifPresent(time -> ages.add(time, monotonicMillis(clock)));
+        }
+    }
+
+    /** All events of the replica, with those that are staged. */
+    public DotSet events() {
+        return rows.clock();
+    }
+
+    /** Stages a proposal, unless the newest one is of this ballot and stays as it is. */
+    public PaxosReply propose(Actor own, Clock clock, PaxosCall call, PaxosCall.Propose step)
+            throws DamagedRowException, MalformedException, ImpossibleChangeException {
+        Row stored = rows.row(call.key());
+        List<Row> known = new ArrayList<>(List.of(stored.fill(rows.clock())));
+        step.promises().forEach(each -> known.add(each.row()));
+        Optional<Proposal> newest = Proposal.newest(known);
+        newest.ifPresent(proposal -> promise.raise(proposal.ballot()));
+        long wallMillis = clock.wallMillis();
+        long nowMillis = monotonicMillis(clock);
+        step.promises().forEach(each -> each.ages().forEach(age -> ages.add(age, nowMillis)));
+        ages.add(new ProposalAges.Age(own, nowMillis, 0), nowMillis);
+        if (!takeBallot(own, call.ballot(), step, nowMillis)) {
+            return new PaxosReply.Rejected(promise.ballot());
+        } else if (!isPrepared(call.ballot(), step.promises())) {
+            return new PaxosReply.Unprepared(ballot);
+        } else if (newest.isEmpty() && step.transaction().isRead()) {
+            return new PaxosReply.Proposed(ballot, Row.EMPTY, 0);
+        }
+        Function<Proposal, Group> now = proposal -> proposal.groupAt(own, wallMillis, nowMillis, ages);
+        Group before = newest.isPresent()
+                ? now.apply(newest.get())
+                : Group.empty(Math.max(ballot.epoch() * Group.VERSIONS_OF_EPOCH, promise.deletedVersion()));
+        if (before.mayHaveForgotten(step.id())) {
+            if (!hasAllChosen()) {
+                return new PaxosReply.Rejected(ballot);
+            }
+            Optional<Receipt> receipt = pages.find(call.key(), step.id(), now, nowMillis);
+            before = receipt.isPresent() ? before.recall(receipt.get()) : before;
+        } else if (step.transaction().move().orElse(null) instanceof Transaction.Archive archive) {
+            pages.add(call.key(), archive.receipts(), nowMillis);
+        }
+        Group after = step.transaction().isRead() ? before : before.apply(step.transaction(), step.id());
+        if (stored.leaves().size() == 1 && newest.isPresent() && isOwn(newest.get(), after.version())) {
+            rows.staging().holds(stored);
+            return new PaxosReply.Proposed(
+                    ballot, known.getFirst(), nowMillis - newest.get().monotonicMillis());
+        }
+        Proposal next = new Proposal(ballot, rows.next(own), wallMillis, nowMillis, after);
+        Delta delta = MultiValueRegister.replaceSeen(
+                call.key(), next.dot(), HybridTime.ofMillis(wallMillis), next.encode(), known.getFirst());
+        rows.join(delta, stored);
+        return new PaxosReply.Proposed(ballot, new Row(delta.leaves(), delta.context()), 0);
+    }
+
+    /** Whether it has had its ballot for long, and still lacks what a majority had. */
+    public boolean isFarBehind(Clock clock) {
+        return ballot.equals(promise.ballot())
+                && prepared != null
+                && !hasAllChosen()
+                && monotonicMillis(clock) - ballotMillis > CATCH_UP_MILLIS;
+    }
+
+    /** Frees the memory of receipts whose time has passed. Called now and then. */
+    public void forgetOldReceipts(Clock clock) {
+        pages.dropOld(monotonicMillis(clock));
+    }
+
+    private boolean hasAllChosen() {
+        return prepared != null && rows.clock().containsAll(prepared);
+    }
+
+    private boolean isOwn(Proposal proposal, long version) {
+        return proposal.ballot().equals(ballot) && proposal.group().version() == version;
+    }
+
+    /** Keeps the ballot or takes a higher one. False if the caller has to learn of a newer epoch or proposer first. */
+    private boolean takeBallot(Actor own, PartitionBallot known, PaxosCall.Propose step, long nowMillis) {
+        PartitionBallot promised = promise.ballot();
+        if (ballot.node() != 0 && ballot.equals(promised) && ballot.placement() == step.partitionPlacement()) {
+            return true;
+        }
+        boolean isOfOther = promised.node() != 0 && promised.node() != own.node();
+        if (promised.epoch() > step.epoch() || (isOfOther && promised.isAbove(known))) {
+            return false;
+        }
+        long round = promised.epoch() == step.epoch() ? promised.round() + 1 : 1;
+        ballot = new PartitionBallot(step.epoch(), round, own.node(), step.partitionPlacement());
+        prepared = null;
+        ballotMillis = nowMillis;
+        pages = new ArchivedReceipts(rows);
+        return promise.raise(ballot).equals(ballot);
+    }
+
+    private boolean isPrepared(PartitionBallot promised, List<PaxosReply.Promised> promises) {
+        if (hasAllChosen()) {
+            prepared = DotSet.EMPTY;
+            return true;
+        } else if (promises.isEmpty() || !promised.equals(ballot)) {
+            return false;
+        }
+        promises.forEach(each -> promise.deleted(each.deletedVersion()));
+        prepared = promises.stream().map(PaxosReply.Promised::clock).reduce(DotSet.EMPTY, DotSet::union);
+        return true;
+    }
+
+    /** Stages an ordinary delete of the row of an empty group. It covers all proposals that could appear later. */
+    public PaxosReply remove(Actor own, Clock clock, PaxosCall call, PaxosCall.Remove step)
+            throws DamagedRowException, MalformedException {
+        Row stored = rows.row(call.key());
+        boolean isEmpty = Proposal.newest(List.of(stored))
+                .filter(newest -> isOwn(newest, step.version())
+                        && newest.group().entries().isEmpty())
+                .filter(newest -> newest.groupAt(own, clock.wallMillis(), monotonicMillis(clock), ages)
+                        .isEmpty())
+                .isPresent();
+        if (!isEmpty
+                || !ballot.equals(call.ballot())
+                || !rows.clock().containsAll(step.drained())
+                || step.version() >= (ballot.epoch() + 1) * Group.VERSIONS_OF_EPOCH) {
+            return new PaxosReply.Rejected(promise.ballot());
+        }
+        promise.deleted(step.version());
+        rows.rewrite(own, call.key(), stored, List.of());
+        return new PaxosReply.Accepted(ballot);
+    }
+
+    private static long monotonicMillis(Clock clock) {
+        return Math.floorDiv(clock.monotonicNanos(), 1_000_000L);
+    }
+}

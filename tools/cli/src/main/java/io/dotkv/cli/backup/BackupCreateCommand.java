@@ -1,0 +1,102 @@
+package io.dotkv.cli.backup;
+
+import io.dotkv.cli.backup.files.BackupClient;
+import io.dotkv.cli.backup.files.BackupException;
+import io.dotkv.cli.backup.files.BackupStore;
+import io.dotkv.cli.backup.files.BackupWriter;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.FileErrors;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.RetryDecision;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv backup create}. */
+@Command(
+        name = "create",
+        description = {
+            "Backs up a running cluster: all keys, strict keys, sequences, users and roles.",
+            "Each partition is a snapshot of one replica, with every write that was acknowledged at quorum before the start. Tokens and the history of keys are not included.",
+            "--output raw prints the number of the backup."
+        },
+        exitCodeList = {
+            "0:the backup is complete",
+            ExitCode.LINE_USAGE,
+            "4:unavailable: the backup is incomplete; --resume continues it",
+            "6:refused: PATH is in use, or its last backup is damaged or of another cluster",
+            ExitCode.LINE_INTERNAL
+        })
+final class BackupCreateCommand extends ConsoleCommand {
+    @Parameters(
+            index = "0",
+            paramLabel = "PATH",
+            description = "A folder, to which the backup is added, or a new file that ends with .tar.")
+    private Path path = Path.of("");
+
+    @Option(
+            names = "--incremental",
+            description = "Store only the changes since the newest backup in the folder. The first one is full.")
+    private boolean isIncremental;
+
+    @Option(
+            names = "--resume",
+            description = "Finish an interrupted backup, which keeps its start time. By default it is discarded.")
+    private boolean resumes;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private TransferOptions transfer = new TransferOptions();
+
+    BackupCreateCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        boolean isTar = path.toString().endsWith(".tar");
+        UsageException.refuse(isTar && isIncremental, "--incremental needs a folder; a tar file gets one full backup");
+        BackupStore.Backup backup;
+        try (BackupProgress progress = new BackupProgress(console);
+                BackupClient calls = transfer.open(progress)) {
+            BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
+            backup = isTar ? writer.toTar(path) : writer.toFolder(path);
+            record(calls, backup);
+        } catch (CallFailed failure) {
+            if (failure.verdict() != RetryDecision.REFUSED) {
+                console.say("the backup is incomplete. The same command with --resume continues it.");
+            }
+            throw failure;
+        } catch (BackupException refusal) {
+            throw refusal;
+        } catch (IOException failure) {
+            throw new IOException(
+                    "the backup in " + path + " is incomplete: " + failure.getMessage() + FileErrors.behind(failure)
+                            + ". The same command with --resume continues it.",
+                    failure);
+        }
+        if (!backup.manifest().hasPolicy()) {
+            console.say("the backup has no users and roles: only upgraded nodes export them.");
+        }
+        BackupTable.print(console, output.form(), List.of(backup));
+        return ExitCode.OK;
+    }
+
+    private void record(BackupClient calls, BackupStore.Backup backup) {
+        try {
+            calls.record(backup);
+        } catch (CallFailed failure) {
+            console.say("the backup is complete, but the cluster's metrics do not know of it: " + failure.sentence());
+        }
+    }
+}

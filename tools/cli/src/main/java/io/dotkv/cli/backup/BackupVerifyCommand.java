@@ -1,0 +1,50 @@
+package io.dotkv.cli.backup;
+
+import io.dotkv.cli.backup.files.BackupChain;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.option.OutputOption;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code dotkv backup verify}. */
+@Command(
+        name = "verify",
+        description = {
+            "Checks a backup and those that it continues: all checksums, the order and number of the rows, and that a node takes each row.",
+            "It needs no cluster. --output raw prints the numbers of the checked backups."
+        },
+        exitCodeList = {
+            "0:the backup is intact",
+            ExitCode.LINE_USAGE,
+            BackupCommand.LINE_BAD_BACKUP,
+            ExitCode.LINE_INTERNAL
+        })
+final class BackupVerifyCommand extends ConsoleCommand {
+    @Mixin
+    private BackupArguments selected = new BackupArguments();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    BackupVerifyCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        BackupChain chain = BackupChain.of(selected.open(console), selected.number());
+        int partitions = chain.newest().manifest().getPartitionsCount();
+        try (BackupProgress progress = new BackupProgress(console)) {
+            for (int partition = 0; partition < partitions; partition++) {
+                progress.partitions(partition, partitions);
+                progress.rows(chain.verify(partition, _ -> true).rows());
+            }
+        }
+        BackupTable.print(console, output.form(), chain.summaries().reversed());
+        console.say("backup " + chain.newest().number() + " is intact.");
+        return ExitCode.OK;
+    }
+}

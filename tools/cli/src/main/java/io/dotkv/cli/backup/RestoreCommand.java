@@ -1,0 +1,202 @@
+package io.dotkv.cli.backup;
+
+import io.dotkv.cli.backup.files.BackupChain;
+import io.dotkv.cli.backup.files.BackupClient;
+import io.dotkv.cli.backup.files.BackupException;
+import io.dotkv.cli.backup.files.BackupRestorer;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.cli.option.PrefixOption;
+import io.dotkv.cli.security.UserRestore;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.client.RetryDecision;
+import io.dotkv.proto.backup.v1.BackupManifest;
+import io.dotkv.proto.backup.v1.RestoreMode;
+import io.dotkv.proto.backup.v1.RestoreRowsResponse;
+import io.dotkv.proto.backup.v1.RestoreSpec;
+import io.dotkv.proto.security.v1.Policy;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv restore}. */
+@Command(
+        name = "restore",
+        description = {
+            "Writes a backup into a running cluster of any size. All replicas must be up.",
+            "Run the same command again to continue after an interruption. Keys that the backup lacks are never changed.",
+            "--output raw prints the number of written rows."
+        },
+        exitCodeList = {
+            "0:the restore is complete",
+            ExitCode.LINE_USAGE,
+            "4:unavailable: nothing was restored",
+            "5:incomplete: some keys may be restored; the same command continues",
+            "6:refused: the backup is damaged, or the restore could undo deletes; nothing was restored",
+            ExitCode.LINE_INTERNAL
+        })
+public final class RestoreCommand extends ConsoleCommand {
+    /** Which keys are written. */
+    enum Mode {
+        ONCE,
+        MISSING,
+        OVERWRITE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Mixin
+    private BackupArguments selected = new BackupArguments();
+
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
+
+    @Option(
+            names = "--into",
+            paramLabel = "TEXT",
+            description = "Replace --prefix by this one. Without --prefix, put it before each key.")
+    private @Nullable String target;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = {
+                "once: write keys without a value, and never a second time (default).",
+                "missing: also bring back deleted keys.",
+                "overwrite: also replace newer contents."
+            })
+    private Mode mode = Mode.ONCE;
+
+    @Option(
+            names = "--sequence-gap",
+            paramLabel = "COUNT",
+            description =
+                    "In another cluster, sequences skip so many numbers. Choose more than one can have given out since the backup. Default: ${DEFAULT-VALUE}.")
+    private long sequenceGap = 1_000_000;
+
+    @Option(
+            names = "--users",
+            description =
+                    "After the keys, add the users that the cluster lacks, with their roles and limits, and the revocations of certificates. Tokens are not restored.")
+    private boolean withUsers;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private TransferOptions transfer = new TransferOptions();
+
+    public RestoreCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        UsageException.refuse(sequenceGap < 0, "--sequence-gap is 0 or more, not " + sequenceGap);
+        BackupChain chain = BackupChain.of(selected.open(console), selected.number());
+        BackupManifest manifest = chain.newest().manifest();
+        if (withUsers && !manifest.hasPolicy()) {
+            throw new BackupException(
+                    "backup " + chain.newest().number() + " has no users and roles. Restore it without --users.");
+        }
+        RestoreRowsResponse total;
+        int users;
+        try (BackupProgress progress = new BackupProgress(console);
+                BackupClient calls = transfer.open(progress)) {
+            if (withUsers) {
+                var _ = UserRestore.plan(calls.client(), manifest.getPolicy());
+            }
+            BackupRestorer restorer = new BackupRestorer(calls, chain, spec(manifest));
+            String clusterId = restorer.begin();
+            console.say("restoring backup " + chain.newest().number() + " of " + DisplayText.time(manifest.getStarted())
+                    + ".");
+            if (!clusterId.equals(manifest.getSource().getClusterId())) {
+                warn();
+            }
+            try {
+                total = restorer.restore(clusterId);
+                users = withUsers ? restoreUsers(calls.client(), manifest.getPolicy()) : 0;
+            } catch (CallFailed failure) {
+                throw failure.afterOtherWrites(
+                        failure.verdict() == RetryDecision.REFUSED
+                                ? "The restore is incomplete, and stops here again unless the cause is removed."
+                                : "The restore is incomplete. The same command continues it.");
+            }
+        }
+        print(total, users);
+        return ExitCode.OK;
+    }
+
+    /** Returns how many were added. The policy can have changed while the keys were restored. */
+    private int restoreUsers(Client client, Policy saved) throws CallFailed, BackupException {
+        UserRestore plan = UserRestore.plan(client, saved);
+        plan.apply(client);
+        if (!plan.kept().isEmpty()) {
+            console.say("these users have other roles or limits than in the backup, and keep them: "
+                    + DisplayText.line(String.join(", ", plan.kept())));
+        }
+        return plan.missing().size();
+    }
+
+    private RestoreSpec spec(BackupManifest manifest) {
+        return RestoreSpec.newBuilder()
+                .setBackupId(manifest.getId())
+                .setSource(manifest.getSource())
+                .setPrefixBytes(prefix.bytes())
+                .setTarget(target == null ? prefix.bytes().toStringUtf8() : target)
+                .setMode(RestoreMode.valueOf(mode.name()))
+                .setSequenceGap(sequenceGap)
+                .build();
+    }
+
+    private void warn() {
+        console.say("sequences skip " + BackupTable.number(sequenceGap)
+                + " numbers (--sequence-gap). One that gave out more after the backup repeats numbers.");
+        console.say("fencing tokens of locks continue above the old ones. Versions of strict keys begin again.");
+        console.say("tokens, leases, locks, consumer groups and the history are not restored."
+                + (withUsers ? "" : " Users and roles need --users."));
+    }
+
+    private void print(RestoreRowsResponse total, int users) {
+        switch (output.form()) {
+            case RAW -> console.out().println(total.getWritten());
+            case JSON -> {
+                Map<String, Object> fields =
+                        Json.fields(total, "written equal kept expired doneBefore sequences sessions");
+                fields.put("users", users);
+                console.out().println(Json.of(fields));
+            }
+            case TABLE -> {
+                Table table = new Table().row("written", BackupTable.number(total.getWritten()));
+                row(table, "equal", total.getEqual(), "were there already");
+                row(table, "kept", total.getKept(), "have other contents; --mode overwrite replaces them");
+                row(table, "expired", total.getExpired(), "were skipped");
+                row(table, "done before", total.getDoneBefore(), "were skipped; --mode missing looks at them again");
+                row(table, "sequences", total.getSequences(), "were raised");
+                row(table, "sessions", total.getSessions(), "leases, locks and consumer groups were skipped");
+                row(table, "users", users, "were added; create new tokens for them");
+                table.printTo(console.out());
+            }
+        }
+    }
+
+    private static void row(Table table, String name, long count, String meaning) {
+        if (count > 0) {
+            table.row(name, BackupTable.number(count), meaning);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.dotkv.cli.cluster;
+
+import io.dotkv.cli.format.UsageException;
+import picocli.CommandLine.Command;
+
+/** {@code dotkv cluster}, the parent of the commands for the cluster. */
+@Command(
+        name = "cluster",
+        description = "Shows the cluster, synchronizes its replicas, moves partitions, and removes nodes.")
+public final class ClusterCommand implements Runnable {
+    @Override
+    public void run() {
+        throw new UsageException(
+                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, set, remove, leave or recover");
+    }
+}

@@ -1,0 +1,101 @@
+package io.dotkv.cli.cluster;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.WriteCommand;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.GetClusterRequest;
+import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
+import io.dotkv.proto.cluster.v1.LeaveForGoodResponse;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv cluster leave}. */
+@Command(
+        name = "leave",
+        description = {
+            "Makes the node at the endpoint leave the cluster permanently.",
+            "It first hands over its partitions to other nodes, while requests continue. Then it leaves, and its "
+                    + "process stops. Its data folder can no longer rejoin. Without --wait the command returns before "
+                    + "that; \"dotkv cluster status\" shows the progress.",
+            "To stop a node temporarily, just stop its process."
+        })
+public final class ClusterLeaveCommand extends WriteCommand {
+    @Option(
+            names = "--force",
+            description = {
+                "Leave at once, without handing over the partitions. Acknowledged writes can be lost.",
+                "Without --force the command refuses if no other node can hold the partitions."
+            })
+    private boolean force;
+
+    @Option(names = "--cancel", description = "Stay after all. Partitions that have moved come back.")
+    private boolean cancel;
+
+    @Option(names = "--wait", description = "Wait until the node has left, and show how many partitions it holds.")
+    private boolean wait;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    public ClusterLeaveCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, InterruptedException {
+        try (Client client = options.open()) {
+            refuse(client.endpoints().size() != 1, "choose the node that leaves with one --endpoint, not several");
+            refuse(force && cancel, "--cancel lets the node stay, and --force lets it leave at once");
+            refuse(wait && cancel, "--cancel lets the node stay, so there is nothing to --wait for");
+            GetClusterResponse before =
+                    client.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance());
+            LeaveForGoodResponse leaving = client.write(
+                    ClusterServiceGrpc.getLeaveForGoodMethod(),
+                    LeaveForGoodRequest.newBuilder()
+                            .setForce(force)
+                            .setCancel(cancel)
+                            .build());
+            console.say(leaving.getNode() + " (number " + leaving.getNumber() + ") "
+                    + whatFollows(leaving.getPartitions()));
+            if (!cancel && leaving.getPartitions() > 0) {
+                warnOfFewerReplicas(before, leaving.getNumber());
+            }
+            return wait
+                    ? new DepartureWatch(console, leaving.getNumber())
+                            .await(options, client.endpoints().getFirst(), before)
+                    : ExitCode.OK;
+        }
+    }
+
+    private void warnOfFewerReplicas(GetClusterResponse cluster, int number) {
+        long holders = cluster.getMembersList().stream()
+                .filter(member -> member.hasNumber() && member.getNumber() != number && !member.getLeaving())
+                .filter(member -> !member.hasCapacity() || member.getCapacity() > 0)
+                .count();
+        if (holders < cluster.getWantedReplicas()) {
+            console.say("warning: each partition will have " + DisplayText.count(holders, "replica", "replicas")
+                    + " instead of " + cluster.getWantedReplicas() + "."
+                    + (holders <= 2 ? " Requests at quorum will fail while any one node is down." : "")
+                    + (force ? " Add a node." : " Add a node, or keep this one with --cancel."));
+        }
+    }
+
+    private String whatFollows(int partitions) {
+        if (cancel) {
+            return "stays in the cluster.";
+        }
+        return partitions == 0 || force
+                ? "leaves the cluster permanently and stops."
+                : "hands over its " + DisplayText.count(partitions, "partition", "partitions")
+                        + ". Then it leaves the cluster permanently and stops. \"dotkv cluster status\" shows the progress.";
+    }
+}

@@ -1,0 +1,85 @@
+package io.dotkv.cli.cluster;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.WriteCommand;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
+import io.dotkv.proto.cluster.v1.RemoveMemberResponse;
+import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv cluster remove}. */
+@Command(
+        name = "remove",
+        description = {
+            "Removes a dead node permanently. Its partitions get new replicas on other nodes.",
+            "Its data folder can no longer rejoin. A node that only lost its disk need not be removed: restart "
+                    + "it under its name with an empty data folder, and it is refilled from the other nodes."
+        })
+public final class ClusterRemoveCommand extends WriteCommand {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The name of the node.")
+    private String node = "";
+
+    @Option(names = "--zone", paramLabel = "NAME", description = "Remove all nodes of this zone. All must be dead.")
+    private String zone = "";
+
+    @Option(
+            names = "--force",
+            description = {
+                "Proceed although some partitions lose the majority of their replicas. The remaining replicas "
+                        + "then continue alone, and acknowledged writes can be lost.",
+                "Without --force the command refuses in this case, and says how many partitions there are."
+            })
+    private boolean force;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    public ClusterRemoveCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed {
+        refuse(node.isEmpty() == zone.isEmpty(), "give either a NODE or --zone");
+        try (Client client = options.open()) {
+            if (zone.isEmpty()) {
+                say(client.write(
+                        ClusterServiceGrpc.getRemoveMemberMethod(),
+                        RemoveMemberRequest.newBuilder()
+                                .setNode(node)
+                                .setForce(force)
+                                .build()));
+            } else {
+                client.write(
+                                ClusterServiceGrpc.getRemoveZoneMethod(),
+                                RemoveZoneRequest.newBuilder()
+                                        .setZone(zone)
+                                        .setForce(force)
+                                        .build())
+                        .getRemovedList()
+                        .forEach(this::say);
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private void say(RemoveMemberResponse removed) {
+        console.say(removed.getNode() + " (number " + removed.getNumber() + ") was removed permanently. "
+                + (removed.getPartitions() == 0
+                        ? "It held no partitions."
+                        : "Its " + DisplayText.count(removed.getPartitions(), "partition gets", "partitions get")
+                                + " new replicas on other nodes, if there are enough. \"dotkv cluster status\" "
+                                + "shows the progress."));
+    }
+}

@@ -1,0 +1,62 @@
+package io.dotkv.cli.cluster;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.WriteCommand;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.SetReplicasRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv cluster replicas}. */
+@Command(
+        name = "replicas",
+        description = {
+            "Changes the number of replicas that each partition is to have.",
+            "Replicas are then added or removed while requests continue. There are fewer replicas while there are "
+                    + "fewer nodes. \"dotkv cluster plan --replicas COUNT\" shows the effect before."
+        })
+public final class ClusterReplicasCommand extends WriteCommand {
+    @Parameters(index = "0", paramLabel = "COUNT", description = "The number of replicas, 1 to 9.")
+    private int replicas;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    public ClusterReplicasCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed {
+        check(replicas);
+        try (Client client = options.open()) {
+            int partitions = client.write(
+                            ClusterServiceGrpc.getSetReplicasMethod(),
+                            SetReplicasRequest.newBuilder()
+                                    .setReplicas(replicas)
+                                    .build())
+                    .getPartitions();
+            console.say("Each partition is to have " + DisplayText.count(replicas, "replica", "replicas") + ". "
+                    + (partitions == 0
+                            ? "No partition has to change now."
+                            : DisplayText.count(partitions, "partition changes", "partitions change")
+                                    + " soon; \"dotkv cluster status\" shows the progress."));
+        }
+        return ExitCode.OK;
+    }
+
+    static void check(int replicas) {
+        refuse(
+                replicas < 1 || replicas > Formation.MAX_REPLICAS,
+                "a partition has 1 to " + Formation.MAX_REPLICAS + " replicas, not " + replicas);
+    }
+}

@@ -1,0 +1,122 @@
+package io.dotkv.cli.feed;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ContentLines;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.InstantConverter;
+import io.dotkv.cli.option.KeyArgument;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.Mode;
+import io.dotkv.proto.feed.v1.ReadAtRequest;
+import io.dotkv.proto.feed.v1.ReadAtResponse;
+import io.dotkv.proto.feed.v1.WatchRequest;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv history}. */
+@Command(
+        name = "history",
+        description = {
+            "Prints the writes of a key, oldest first, or its contents at an earlier time.",
+            "The nodes keep a history of the keys that their option --retain names."
+        },
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            ExitCode.LINE_NOT_FOUND,
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE_TO_READ,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL
+        })
+public final class HistoryCommand extends ConsoleCommand {
+    @Mixin
+    private KeyArgument key = new KeyArgument();
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = InstantConverter.class,
+            description = "Show the contents so long ago, or at an instant: 2h, 2030-01-31T12:00:00Z.")
+    private @Nullable Timestamp at;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private long writes;
+
+    public HistoryCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed {
+        ChangePrinter printer = new ChangePrinter(console, output.form(), Optional.empty());
+        try (Client client = options.open()) {
+            if (at != null) {
+                return show(client.read(
+                        FeedServiceGrpc.getReadAtMethod(),
+                        ReadAtRequest.newBuilder()
+                                .setRawKey(key.bytes())
+                                .setTime(at)
+                                .build()));
+            }
+            int exitCode = new ResumingWatch(
+                            console,
+                            client,
+                            WatchRequest.newBuilder()
+                                    .setRawKey(key.bytes())
+                                    .setMode(Mode.EVENTS)
+                                    .setFromBeginning(true)
+                                    .setUntilCaughtUp(true),
+                            options.timeout())
+                    .run(response -> {
+                        writes += response.getChangesCount();
+                        printer.print(response);
+                        return ExitCode.OK;
+                    });
+            return exitCode != ExitCode.OK || writes > 0 ? exitCode : nothing(" has no writes in the history.");
+        }
+    }
+
+    private int show(ReadAtResponse response) {
+        Table table = new Table();
+        switch (output.form()) {
+            case JSON -> console.out().println(Json.of(response));
+            case RAW ->
+                ContentLines.each(
+                        response.getContent(),
+                        "",
+                        (label, value) -> console.bytes()
+                                .writeBytes(value.concat(ByteString.copyFromUtf8("\n"))
+                                        .toByteArray()));
+            case TABLE ->
+                ContentLines.each(
+                        response.getContent(), "", (label, value) -> table.row(label, DisplayText.text(value)));
+        }
+        table.printTo(console.out());
+        return response.getContent().getSerializedSize() > 0
+                ? ExitCode.OK
+                : nothing(" was deleted or had expired at that time.");
+    }
+
+    private int nothing(String why) {
+        console.say(key + why);
+        return ExitCode.NOT_FOUND;
+    }
+}

@@ -1,0 +1,211 @@
+package io.dotkv.cli.feed;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import com.google.protobuf.Timestamp;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.FileErrors;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.InstantConverter;
+import io.dotkv.cli.option.KeyForm;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.feed.v1.CommitRequest;
+import io.dotkv.proto.feed.v1.DeleteGroupRequest;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.Mode;
+import io.dotkv.proto.feed.v1.WatchRequest;
+import io.dotkv.proto.feed.v1.WatchResponse;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv watch}. */
+@Command(
+        name = "watch",
+        description = {
+            "Prints the changes of a key, of a prefix, or of all keys, each at least once.",
+            "By default it prints the present state of each key that changes from now on. It continues through the next "
+                    + "endpoint when a node fails."
+        },
+        footer = "%n--output json prints one object on each line, and --output raw the keys.")
+public final class WatchCommand extends ConsoleCommand {
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key. Default: all keys.")
+    private @Nullable String key;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
+    private String prefix = "";
+
+    @Option(names = "--strict", description = "Watch strict keys. Keys with a {tag} change as a group.")
+    private boolean strict;
+
+    @Option(names = "--events", description = "Print every write from the history. Needs --retain on the nodes.")
+    private boolean events;
+
+    @Option(names = "--causal", description = "Like --events, in causal order within each partition.")
+    private boolean causal;
+
+    @Option(names = "--from-beginning", description = "Begin with all present keys, or with the oldest event.")
+    private boolean fromBeginning;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = InstantConverter.class,
+            description = "Like --events, from so long ago or from an instant: 2h, 2030-01-31T12:00:00Z.")
+    private @Nullable Timestamp since;
+
+    @Option(
+            names = "--position",
+            paramLabel = "FILE",
+            description = "Keep the position of what was printed in this file, and continue there if it exists.")
+    private @Nullable Path position;
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description =
+                    "Share the partitions with the other members of this consumer group, and commit what was printed.")
+    private @Nullable String group;
+
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description = "Run this shell command for each change, with its line as standard input. --group and "
+                    + "--position advance only after it has succeeded. If it fails, the watch ends with its exit code.")
+    private @Nullable String exec;
+
+    @Option(names = "--delete-group", description = "Forget the group of --group, and do not watch.")
+    private boolean deleteGroup;
+
+    @Option(
+            names = "--once",
+            description = "End when all changes up to now are printed, or with exit code 4 when events "
+                    + "wait for a node that is down for longer than --timeout.")
+    private boolean once;
+
+    @Option(names = "--cloudevents", description = "Print CloudEvents in JSON, one on each line.")
+    private boolean cloudEvents;
+
+    @Option(
+            names = "--source",
+            paramLabel = "URI",
+            description = "With --cloudevents: what the source of each event begins with. Default: /dotkv.")
+    private @Nullable URI source;
+
+    @Mixin
+    private KeyForm writing = new KeyForm();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private String saved = "";
+
+    public WatchCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        refuse(key != null && !prefix.isEmpty(), "give either KEY or --prefix TEXT");
+        refuse(group != null && position != null, "give either --group or --position");
+        refuse(exec != null && exec.isBlank(), "--exec needs a command");
+        refuse(source != null && !cloudEvents, "--source needs --cloudevents");
+        refuse(deleteGroup && group == null, "--delete-group needs --group NAME");
+        refuse(
+                options.timeout().toSeconds() < 5,
+                "--timeout is at least 5s for a watch, whose heartbeats can take so long");
+        String origin = source == null ? "/dotkv" : source.toASCIIString();
+        ChangePrinter printer =
+                new ChangePrinter(console, output.form(), cloudEvents ? Optional.of(origin) : Optional.empty());
+        try (Client client = options.open()) {
+            if (deleteGroup) {
+                client.repeat(
+                        FeedServiceGrpc.getDeleteGroupMethod(),
+                        DeleteGroupRequest.newBuilder().setGroup(group).build());
+                return ExitCode.OK;
+            }
+            return new ResumingWatch(console, client, request(), options.timeout()).run(response -> {
+                int exitCode = take(printer, response);
+                String token = response.getToken();
+                if (exitCode == ExitCode.OK && !token.isEmpty() && !token.equals(saved)) {
+                    save(client, token);
+                }
+                return exitCode;
+            });
+        }
+    }
+
+    private int take(ChangePrinter printer, WatchResponse response) {
+        if (exec != null) {
+            return new ChangeHandler(printer, exec).handle(response);
+        }
+        printer.print(response);
+        return ExitCode.OK;
+    }
+
+    private WatchRequest.Builder request() throws IOException {
+        Mode mode = events || since != null ? Mode.EVENTS : Mode.STATES;
+        WatchRequest.Builder request = WatchRequest.newBuilder()
+                .setPrefix(prefix)
+                .setStrict(strict)
+                .setMode(causal ? Mode.CAUSAL_EVENTS : mode)
+                .setFromBeginning(fromBeginning)
+                .setUntilCaughtUp(once);
+        if (key != null) {
+            request.setRawKey(writing.bytes(key));
+        }
+        if (since != null) {
+            request.setSince(since);
+        }
+        if (position != null && Files.exists(position)) {
+            FileErrors.reading(position).ifPresent(why -> refuse(true, "--position: " + why));
+            request.setToken(
+                    Files.readString(position, StandardCharsets.ISO_8859_1).strip());
+        }
+        return group == null ? request : request.setGroup(group);
+    }
+
+    private void save(Client client, String token) {
+        try {
+            if (group != null) {
+                client.repeat(
+                        FeedServiceGrpc.getCommitMethod(),
+                        CommitRequest.newBuilder()
+                                .setGroup(group)
+                                .setToken(token)
+                                .build());
+            } else if (position != null) {
+                Path next = Files.writeString(
+                        Path.of(position + ".new"),
+                        token,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.SYNC);
+                Files.move(next, position, StandardCopyOption.ATOMIC_MOVE);
+            }
+            saved = token;
+        } catch (CallFailed failure) {
+            console.say("the position was not committed, so changes can be repeated: " + failure.sentence());
+        } catch (IOException e) {
+            throw new UsageException("--position: cannot write " + e.getMessage());
+        }
+    }
+}

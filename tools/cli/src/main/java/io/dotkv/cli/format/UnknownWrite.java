@@ -1,0 +1,27 @@
+package io.dotkv.cli.format;
+
+import io.dotkv.client.CallFailed;
+
+/** A write with an unknown outcome, with the command that resolves it. */
+public final class UnknownWrite extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final String reason;
+
+    public UnknownWrite(CallFailed failure, String requestId) {
+        super(sentence(failure.sentence(), requestId), failure);
+        this.reason = failure.reason();
+    }
+
+    /** The stable reason of the error. */
+    public String reason() {
+        return reason;
+    }
+
+    private static String sentence(String said, String requestId) {
+        return said.contains(requestId)
+                ? said
+                : said + " The write may take effect; to find out, repeat the command with --request-id " + requestId
+                        + ".";
+    }
+}

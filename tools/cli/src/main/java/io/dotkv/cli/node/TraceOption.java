@@ -1,0 +1,42 @@
+package io.dotkv.cli.node;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.client.CallTraces;
+import java.util.function.IntSupplier;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** {@code dotkv --trace}: prints the spans of each call of a command as a tree. */
+public final class TraceOption {
+    @Option(
+            names = "--trace",
+            description = "Print to standard error where the calls of the command spent their time: "
+                    + "dotkv --trace put KEY VALUE.")
+    private boolean isOn;
+
+    /** Runs a command, and prints its traces also if it fails; its exit code. */
+    public int around(ParseResult parsed, Console console, IntSupplier command) {
+        if (!isOn) {
+            return command.getAsInt();
+        }
+        if (parsed.asCommandLineList().getLast().getCommandSpec().findOption("--endpoint") == null) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(),
+                    "--trace is for commands that call a node, such as put and get");
+        }
+        CallTraces traces = new CallTraces();
+        try {
+            int exitCode = ScopedValue.where(CallTraces.CURRENT, traces).call(command::getAsInt);
+            if (traces.calls() == 0) {
+                console.say("Nothing was traced: --trace covers single calls, and no streams or bulk loads.");
+            }
+            return exitCode;
+        } finally {
+            traces.fetched().forEach(trace -> TracePrinter.print(trace, console));
+            if (traces.calls() > CallTraces.MAX_CALLS) {
+                console.say("Only the first " + CallTraces.MAX_CALLS + " of " + traces.calls() + " calls were traced.");
+            }
+        }
+    }
+}

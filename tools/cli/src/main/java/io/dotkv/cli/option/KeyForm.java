@@ -1,0 +1,63 @@
+package io.dotkv.cli.option;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.UsageException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option for the form of a key: text, hexadecimal or base64. */
+public final class KeyForm {
+    /** How the bytes of a key are written. */
+    enum Writing {
+        HEX,
+        /** Base64, with or without padding, of either alphabet. */
+        BASE64;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private static final int MAX_BYTES = 4096;
+
+    @Option(
+            names = "--raw-key",
+            paramLabel = "WRITING",
+            description = "KEY is binary, encoded as: ${COMPLETION-CANDIDATES}.")
+    private @Nullable Writing rawKey;
+
+    public boolean isGiven() {
+        return rawKey != null;
+    }
+
+    /** The bytes of a key that is written so. */
+    public ByteString bytes(String key) {
+        ByteString bytes = decoded(key);
+        refuse(
+                bytes.isEmpty() || bytes.size() > MAX_BYTES,
+                "KEY has " + bytes.size() + " bytes; a key has 1 to " + MAX_BYTES);
+        return bytes;
+    }
+
+    private ByteString decoded(String key) {
+        try {
+            return switch (rawKey) {
+                case null -> ByteString.copyFromUtf8(key);
+                case HEX -> ByteString.copyFrom(HexFormat.of().parseHex(key));
+                case BASE64 ->
+                    ByteString.copyFrom(
+                            Base64.getDecoder().decode(key.replace('-', '+').replace('_', '/')));
+            };
+        } catch (IllegalArgumentException malformed) {
+            throw new UsageException(
+                    "KEY \"" + DisplayText.line(key) + "\" is not " + rawKey + ": " + malformed.getMessage());
+        }
+    }
+}

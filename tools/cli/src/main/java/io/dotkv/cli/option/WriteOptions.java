@@ -1,0 +1,71 @@
+package io.dotkv.cli.option;
+
+import io.dotkv.cli.format.UnknownWrite;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.client.RetryDecision;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import java.util.UUID;
+import picocli.CommandLine.Option;
+
+/** The options of writes: their request id, and whether to retry. */
+public final class WriteOptions {
+    @Option(
+            names = "--request-id",
+            paramLabel = "ID",
+            converter = NonEmptyText.class,
+            description = "Id of this write. A retry with the same id is the same write. Default: a generated id.")
+    private String requestId = "";
+
+    @Option(
+            names = "--retry",
+            description = "Retry as the same write until it succeeds, is refused, or --timeout expires.")
+    private boolean retry;
+
+    @Option(
+            names = "--sloppy",
+            description = "Let other nodes keep the write for replicas that cannot be reached. They count for the "
+                    + "consistency level.")
+    private boolean sloppy;
+
+    /** Whether other nodes may keep the write for replicas that cannot be reached. */
+    public boolean isSloppy() {
+        return sloppy;
+    }
+
+    /** Whether the write is retried until its outcome is known. */
+    public boolean isRetried() {
+        return retry;
+    }
+
+    /** Which nodes have the write, for people. */
+    public static String nodes(List<String> acknowledgedBy, List<String> fallbacks) {
+        String nodes = String.join(", ", acknowledgedBy);
+        return fallbacks.isEmpty() ? nodes : nodes + "; kept for others by " + String.join(", ", fallbacks);
+    }
+
+    /** Whether the write has its name: given on the command line, or made for its first call. */
+    public boolean isNamed() {
+        return !requestId.isEmpty();
+    }
+
+    /** The id of this write, the same at each call. */
+    public String requestId() {
+        if (requestId.isEmpty()) {
+            requestId = UUID.randomUUID().toString();
+        }
+        return requestId;
+    }
+
+    public <Q, R> R call(Client client, MethodDescriptor<Q, R> method, Q request) throws CallFailed, UnknownWrite {
+        try {
+            return retry ? client.writeUntilKnown(method, request) : client.write(method, request);
+        } catch (CallFailed failure) {
+            if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
+                throw new UnknownWrite(failure, requestId());
+            }
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.dotkv.cli.posix;
+
+/** The signals that this program sends or catches. Their numbers depend on the system. */
+public enum Signal {
+    HUP,
+    INT,
+    TERM,
+    KILL,
+    USR1,
+    USR2,
+    ALRM,
+    WINCH,
+    CONT,
+    TSTP,
+    TTIN,
+    TTOU;
+
+    int number() {
+        return Signals.number(this);
+    }
+}

@@ -1,0 +1,223 @@
+package io.dotkv.cli.security;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.client.Credentials;
+import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.proto.security.v1.JoinRequest;
+import io.dotkv.proto.security.v1.SecurityServiceGrpc;
+import io.dotkv.tls.CertificateAuthority;
+import io.dotkv.tls.PemFiles;
+import io.dotkv.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv cert}. */
+@Command(
+        name = "cert",
+        description =
+                "Creates, shows and revokes TLS certificates. Begin with create-ca, then create-node for each node.")
+public final class CertCommand implements Runnable {
+    /** With its subcommands. */
+    public static CommandLine of(Console console) {
+        return new CommandLine(new CertCommand())
+                .addSubcommand(new CreateAuthorityCommand(console))
+                .addSubcommand(new CreateNodeCommand(console))
+                .addSubcommand(new CreateClientCommand(console))
+                .addSubcommand(new JoinCommand(console))
+                .addSubcommand(new ShowCommand(console))
+                .addSubcommand(new RevokeCertificateCommand(console))
+                .addSubcommand(new UnrevokeCertificateCommand(console))
+                .addSubcommand(new ListRevocationsCommand(console));
+    }
+
+    @Override
+    public void run() {
+        throw new UsageException(
+                "missing subcommand: create-ca, create-node, create-client, join, show, revoke, unrevoke or revoked");
+    }
+
+    @Command(
+            name = "create-ca",
+            description = "Creates the certificate authority of a cluster. Keep its ca.key secret.",
+            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+    static final class CreateAuthorityCommand extends CertificateFileCommand {
+        @Parameters(index = "0", paramLabel = "FOLDER", description = "Folder for ca.crt and ca.key.")
+        private Path folder = Path.of("");
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "NAME",
+                description = "The name of the cluster in its certificates. Default: ${DEFAULT-VALUE}.")
+        private String cluster = "dotkv";
+
+        @Option(names = "--days", paramLabel = "DAYS", description = "How long it is valid. Default: ${DEFAULT-VALUE}.")
+        private int days = 3650;
+
+        CreateAuthorityCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run() throws IOException {
+            refuse(
+                    Files.exists(folder.resolve(CertificateAuthority.KEY))
+                            || Files.exists(folder.resolve(TlsFiles.ROOTS)),
+                    folder + " has an authority already; choose another folder");
+            CertificateAuthority.create(folder, cluster, IssueOptions.validity(days));
+            show(folder);
+        }
+    }
+
+    @Command(
+            name = "create-node",
+            description = "Creates or renews the certificate of a node. A running node reloads it.",
+            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+    static final class CreateNodeCommand extends CertificateFileCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The name of the node.")
+        private String node = "";
+
+        @Option(
+                names = "--host",
+                required = true,
+                split = ",",
+                paramLabel = "HOST",
+                description = "Host names and IP addresses under which clients reach it.")
+        private List<String> hosts = new ArrayList<>();
+
+        @Mixin
+        private IssueOptions options = new IssueOptions();
+
+        CreateNodeCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run() throws IOException {
+            show(options.issue(true, node, hosts));
+        }
+    }
+
+    @Command(
+            name = "create-client",
+            description = "Creates or renews the certificate of a user. dotkv user create adds the user.",
+            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+    static final class CreateClientCommand extends CertificateFileCommand {
+        @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
+        private String user = "";
+
+        @Mixin
+        private IssueOptions options = new IssueOptions();
+
+        CreateClientCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run() throws IOException {
+            show(options.issue(false, user, List.of()));
+        }
+    }
+
+    @Command(
+            name = "join",
+            description = "Gets the certificate of a new node for the join token in --token-file.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class JoinCommand extends CertificateFileCommand {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The name of the new node.")
+        private String node = "";
+
+        @Option(
+                names = "--host",
+                required = true,
+                split = ",",
+                paramLabel = "HOST",
+                description = "Host names and IP addresses under which clients reach it.")
+        private List<String> hosts = new ArrayList<>();
+
+        @Option(
+                names = "--out",
+                required = true,
+                paramLabel = "FOLDER",
+                description = "Folder for ca.crt, tls.crt and tls.key. A certificate in it is replaced.")
+        private Path out = Path.of("");
+
+        @Mixin
+        private ClientOptions options = new ClientOptions();
+
+        JoinCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run() throws IOException, CallFailed {
+            List<String> parts =
+                    Splitter.on('.').splitToList(options.credentials().token());
+            refuse(parts.size() != 2, "--token-file needs the output of dotkv cluster join-token");
+            String roots = new String(Base64.getUrlDecoder().decode(parts.get(1)), StandardCharsets.UTF_8);
+            TlsFiles trust = new TlsFiles(PemFiles.certificates(roots, "the join token"), List.of(), Optional.empty());
+            PrivateFiles.createFolders(out);
+            KeyPair key = CertificateAuthority.newKey();
+            JoinRequest request = JoinRequest.newBuilder()
+                    .setToken(parts.get(0))
+                    .setNode(node)
+                    .addAllHosts(hosts)
+                    .setPublicKey(ByteString.copyFrom(key.getPublic().getEncoded()))
+                    .build();
+            try (Client client = options.openWith(Credentials.of(trust, ""))) {
+                TlsFiles.write(
+                        out,
+                        roots,
+                        client.writeUntilKnown(SecurityServiceGrpc.getJoinMethod(), request)
+                                .getCertificate(),
+                        key.getPrivate());
+            }
+            show(out);
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Shows names, serial numbers, expiry and issuers.",
+            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+    static final class ShowCommand extends CertificateFileCommand {
+        @Parameters(index = "0", paramLabel = "PATH", description = "A certificate, or a folder of them.")
+        private Path path = Path.of("");
+
+        ShowCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run() throws IOException {
+            show(path);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.dotkv.cli.security;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.security.v1.Token;
+import io.dotkv.tls.PemFiles;
+import io.dotkv.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code dotkv cluster join-token}. The token contains the trusted roots, so that the new node can verify the cluster.
+ */
+@Command(
+        name = "join-token",
+        description =
+                "Prints a token for which dotkv cert join gets the certificate of a new node. Both call a node that runs with --ca.",
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE,
+            ExitCode.LINE_UNKNOWN_OUTCOME,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL
+        })
+public final class JoinTokenCommand extends PolicyCommand {
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How long it is valid. Default: 1h.")
+    private Duration ttl = Duration.ofHours(1);
+
+    @Option(
+            names = "--uses",
+            paramLabel = "COUNT",
+            description = "How many nodes it admits. Default: ${DEFAULT-VALUE}.")
+    private int uses = 1;
+
+    public JoinTokenCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    void run(Client client) throws CallFailed, IOException {
+        refuse(uses < 1, "--uses takes 1 or more");
+        byte[] roots = PemFiles.read(options.credentials().folder().resolve(TlsFiles.ROOTS))
+                .getBytes(StandardCharsets.UTF_8);
+        createToken(
+                client,
+                Token.newBuilder().setUses(uses).setExpiresAt(after(ttl)),
+                "." + Base64.getUrlEncoder().withoutPadding().encodeToString(roots));
+    }
+}

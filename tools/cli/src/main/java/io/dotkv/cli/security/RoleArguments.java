@@ -1,0 +1,63 @@
+package io.dotkv.cli.security;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import com.google.common.base.Strings;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.proto.security.v1.Grant;
+import io.dotkv.proto.security.v1.Role;
+import io.dotkv.proto.security.v1.User;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that name a role of a user. */
+final class RoleArguments {
+    @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
+    private String user = "";
+
+    @Parameters(index = "1", paramLabel = "ROLE", description = "admin, operate, read, write or read-write.")
+    private String role = "";
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "For read, write and read-write: the beginning of the keys; '' for all keys.")
+    private @Nullable String prefix;
+
+    /** The user with this one grant, or a usage error. */
+    User user() {
+        Role named = EnumSet.range(Role.READ, Role.ADMIN).stream()
+                .filter(each -> name(each).equals(role))
+                .findFirst()
+                .orElseThrow(() -> new UsageException(
+                        "ROLE is one of: admin, operate, read, write, read-write; not '" + role + "'"));
+        refuse(hasPrefix(named) && prefix == null, "the role " + role + " needs a prefix; write '' for all keys");
+        return User.newBuilder()
+                .setName(user)
+                .addGrants(Grant.newBuilder().setRole(named).setPrefix(Strings.nullToEmpty(prefix)))
+                .build();
+    }
+
+    private static boolean hasPrefix(Role role) {
+        return role != Role.ADMIN && role != Role.OPERATE;
+    }
+
+    private static String name(Role role) {
+        return role.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static String text(List<Grant> grants) {
+        return grants.isEmpty()
+                ? "-"
+                : grants.stream()
+                        .map(grant -> name(grant.getRole())
+                                + (hasPrefix(grant.getRole()) ? " '" + DisplayText.line(grant.getPrefix()) + "'" : ""))
+                        .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,109 @@
+package io.dotkv.cli.security;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.security.v1.Change;
+import io.dotkv.proto.security.v1.Policy;
+import io.dotkv.proto.security.v1.User;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code dotkv role}. */
+@Command(name = "role", description = "Grants and revokes the roles of users.")
+public final class RoleCommand implements Runnable {
+    /** With its subcommands. */
+    public static CommandLine of(Console console) {
+        return new CommandLine(new RoleCommand())
+                .addSubcommand(new GrantRoleCommand(console))
+                .addSubcommand(new RevokeRoleCommand(console))
+                .addSubcommand(new ListRolesCommand(console));
+    }
+
+    @Override
+    public void run() {
+        throw new UsageException("missing subcommand: grant, revoke or list");
+    }
+
+    @Command(
+            name = "grant",
+            description = "Gives a role to a user.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class GrantRoleCommand extends PolicyCommand {
+        @Mixin
+        private RoleArguments role = new RoleArguments();
+
+        GrantRoleCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            update(client, "The role is granted.", Change.newBuilder().setGrant(role.user()));
+        }
+    }
+
+    @Command(
+            name = "revoke",
+            description = "Takes back a role, exactly as it was granted.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class RevokeRoleCommand extends PolicyCommand {
+        @Mixin
+        private RoleArguments role = new RoleArguments();
+
+        RevokeRoleCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            update(client, "The role is revoked.", Change.newBuilder().setRevoke(role.user()));
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists who has which role.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class ListRolesCommand extends PolicyCommand {
+
+        ListRolesCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            List<User> users = policy(client).getUsersList();
+            Table table = new Table().row("USER", "ROLE");
+            users.forEach(user -> user.getGrantsList()
+                    .forEach(grant -> table.row(user.getName(), RoleArguments.text(List.of(grant)))));
+            show(Policy.newBuilder().addAllUsers(users), table);
+        }
+    }
+}

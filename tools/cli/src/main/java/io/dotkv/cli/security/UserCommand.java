@@ -1,0 +1,164 @@
+package io.dotkv.cli.security;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.security.v1.Change;
+import io.dotkv.proto.security.v1.Limits;
+import io.dotkv.proto.security.v1.Policy;
+import io.dotkv.proto.security.v1.User;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv user}. */
+@Command(name = "user", description = "Manages users. A user authenticates with a token, a certificate or a JWT.")
+public final class UserCommand implements Runnable {
+    /** With its subcommands. */
+    public static CommandLine of(Console console) {
+        return new CommandLine(new UserCommand())
+                .addSubcommand(new CreateUserCommand(console))
+                .addSubcommand(new DeleteUserCommand(console))
+                .addSubcommand(new LimitUserCommand(console))
+                .addSubcommand(new ListUsersCommand(console));
+    }
+
+    @Override
+    public void run() {
+        throw new UsageException("missing subcommand: create, delete, limit or list");
+    }
+
+    @Command(
+            name = "create",
+            description = "Adds a user without roles, unless it exists.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class CreateUserCommand extends PolicyCommand {
+        @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
+        private String user = "";
+
+        CreateUserCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            update(client, "User " + user + " exists.", Change.newBuilder().setCreateUser(user));
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Removes a user with its roles and tokens.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class DeleteUserCommand extends PolicyCommand {
+        @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
+        private String user = "";
+
+        DeleteUserCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            update(client, "User " + user + " is deleted.", Change.newBuilder().setDeleteUser(user));
+        }
+    }
+
+    @Command(
+            name = "limit",
+            description = "Sets both limits of a user, which hold at each node.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class LimitUserCommand extends PolicyCommand {
+        @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
+        private String user = "";
+
+        @Option(
+                names = "--requests-per-second",
+                paramLabel = "COUNT",
+                description = "Each key of a batch counts. Default: no limit.")
+        private int requests;
+
+        @Option(
+                names = "--bytes-in-flight",
+                paramLabel = "BYTES",
+                description = "Of requests and answers. Default: an eighth of the network memory of the node.")
+        private long bytes;
+
+        LimitUserCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            update(
+                    client,
+                    "The limits of user " + user + " are set.",
+                    Change.newBuilder()
+                            .setSetLimits(User.newBuilder()
+                                    .setName(user)
+                                    .setLimits(Limits.newBuilder()
+                                            .setRequestsPerSecond(requests)
+                                            .setBytesInFlight(bytes))));
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the users with their roles and limits.",
+            exitCodeList = {
+                ExitCode.LINE_OK,
+                ExitCode.LINE_USAGE,
+                ExitCode.LINE_UNAVAILABLE,
+                ExitCode.LINE_UNKNOWN_OUTCOME,
+                ExitCode.LINE_REFUSED,
+                ExitCode.LINE_INTERNAL
+            })
+    static final class ListUsersCommand extends PolicyCommand {
+
+        ListUsersCommand(Console console) {
+            super(console);
+        }
+
+        @Override
+        void run(Client client) throws CallFailed {
+            List<User> users = policy(client).getUsersList();
+            Table table = new Table().row("USER", "ROLES", "REQUESTS/S", "BYTES IN FLIGHT");
+            for (User user : users) {
+                Limits limits = user.getLimits();
+                table.row(
+                        user.getName(),
+                        RoleArguments.text(user.getGrantsList()),
+                        limits.getRequestsPerSecond() == 0 ? "-" : Integer.toString(limits.getRequestsPerSecond()),
+                        limits.getBytesInFlight() == 0 ? "default" : DisplayText.size(limits.getBytesInFlight()));
+            }
+            show(Policy.newBuilder().addAllUsers(users), table);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.dotkv.cli.strict;
+
+import com.google.common.primitives.Booleans;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.proto.strict.v1.Condition;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The condition of a strict write. */
+final class ConditionOptions {
+    @Option(names = "--if-version", paramLabel = "VERSION", description = "Only if the key has this version.")
+    private @Nullable Long version;
+
+    @Option(names = "--if-value", paramLabel = "VALUE", description = "Only if the key has this value.")
+    private @Nullable String value;
+
+    @Option(names = "--if-absent", description = "Only if the key has no value.")
+    private boolean absent;
+
+    @Option(names = "--if-found", description = "Only if the key has a value.")
+    private boolean found;
+
+    Optional<Condition> message() {
+        UsageException.refuse(
+                Booleans.countTrue(version != null, value != null, absent, found) > 1,
+                "give at most one of the --if options");
+        if (version != null) {
+            return Optional.of(Condition.newBuilder().setVersion(version).build());
+        } else if (value != null) {
+            return Optional.of(Condition.newBuilder().setValue(value).build());
+        }
+        return absent || found
+                ? Optional.of(Condition.newBuilder().setAbsent(absent).build())
+                : Optional.empty();
+    }
+}

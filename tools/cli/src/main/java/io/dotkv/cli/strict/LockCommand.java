@@ -1,0 +1,193 @@
+package io.dotkv.cli.strict;
+
+import com.google.common.collect.Comparators;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.cli.output.Interruption;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.strict.v1.GetHoldersRequest;
+import io.dotkv.proto.strict.v1.GetHoldersResponse;
+import io.dotkv.proto.strict.v1.LockRequest;
+import io.dotkv.proto.strict.v1.LockResponse;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv lock}. */
+@Command(
+        name = "lock",
+        description = {
+            "Runs a command while it holds a lock, or shows the holders of a lock.",
+            "The command gets the fencing token in DOTKV_LOCK_TOKEN. It runs in a process group of its own, which is "
+                    + "stopped if the lease cannot be kept alive. Otherwise its exit code is the exit code. Signals are "
+                    + "passed on, and the lock is held until the command has ended.",
+            "With --value and --holders this is an election."
+        },
+        footer = "%nFor example:  dotkv lock nightly-report -- ./report.sh",
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            "1:not found: nobody holds the lock",
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE_TO_READ,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL,
+            "12:held: others held the lock for all of --wait",
+            "13:lock lost: the command was stopped",
+            "126:the command cannot be run",
+            "127:the command was not found"
+        })
+public final class LockCommand extends ConsoleCommand {
+    private static final Duration FOR_EVER = Duration.ofNanos(Long.MAX_VALUE);
+    private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description = "The command, after --. Without one, the holders are shown.")
+    private List<String> command = new ArrayList<>();
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Time of the lease, which frees the lock if this process dies. At least 2s. Default: 10s.")
+    private Duration ttl = Duration.ofSeconds(10);
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Give up after this time. Default: never, also not while the cluster is down.")
+    private @Nullable Duration wait;
+
+    @Option(names = "--no-wait", description = "Give up at once if others hold the lock.")
+    private boolean noWait;
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Time that the command has to end after SIGTERM or SIGINT, before it is killed. If the lease "
+                            + "is lost, it has a third of --ttl at most. Default: 30s, and a tenth of --ttl if the lease is lost.")
+    private @Nullable Duration grace;
+
+    @Option(
+            names = "--holders",
+            paramLabel = "COUNT",
+            description = "How many may hold the lock at once, up to 16. Default: 1.")
+    private int holders = 1;
+
+    @Option(
+            names = "--value",
+            paramLabel = "TEXT",
+            description = "What others see of this holder, such as its address.")
+    private String value = "";
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    public LockCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, InterruptedException {
+        UsageException.refuse(
+                ttl.compareTo(SHORTEST_TTL) < 0 || holders < 1, "--ttl is at least 2s, and --holders at least 1");
+        UsageException.refuse(noWait && wait != null, "give either --wait or --no-wait");
+        try (Client client = options.open()) {
+            if (command.isEmpty()) {
+                return show(client.read(
+                        LockServiceGrpc.getGetHoldersMethod(),
+                        GetHoldersRequest.newBuilder().setName(name).build()));
+            }
+            try (Client brief = new Client(
+                            client.endpoints(),
+                            Comparators.min(ttl.dividedBy(2), options.timeout()),
+                            options.credentials().read());
+                    LockWaiter waiter = new LockWaiter(console, client, brief, ttl);
+                    Interruption interruption = Interruption.showing(waiter::close)) {
+                return runLocked(waiter, interruption);
+            }
+        }
+    }
+
+    private int runLocked(LockWaiter waiter, Interruption interruption) throws CallFailed, InterruptedException {
+        JobSupervision.Periods periods = JobSupervision.Periods.of(ttl, Optional.ofNullable(grace));
+        LockRequest claim = LockRequest.newBuilder()
+                .setName(name)
+                .setHolders(holders)
+                .setValue(value)
+                .build();
+        Duration patience = noWait ? Duration.ZERO : Objects.requireNonNullElse(wait, FOR_EVER);
+        OptionalLong token = waiter.acquire(claim, patience, periods::suffices);
+        int exitCode = ExitCode.CONDITION_FAILED;
+        if (token.isPresent()) {
+            try (LockedJob job = new LockedJob(console, periods)) {
+                exitCode = interruption.begun()
+                        ? ExitCode.INTERRUPTED
+                        : job.run(command, token.getAsLong(), waiter.lease()::left);
+            }
+        }
+        waiter.lease().unlock(name);
+        return exitCode;
+    }
+
+    static String heldBy(LockResponse response) {
+        if (response.getHoldersCount() == 0) {
+            return "others wait for the lock";
+        }
+        return response.getHoldersList().stream()
+                .map(holder -> holder.getValue().isEmpty()
+                        ? "lease " + holder.getLease()
+                        : DisplayText.line(holder.getValue()))
+                .collect(Collectors.joining(" and ", "the lock is held by ", ""));
+    }
+
+    private int show(GetHoldersResponse response) {
+        Table table = new Table();
+        switch (output.form()) {
+            case JSON -> console.out().println(Json.of(response));
+            case RAW ->
+                response.getHoldersList().forEach(holder -> console.out().println(holder.getValue()));
+            case TABLE ->
+                response.getHoldersList()
+                        .forEach(holder -> table.row(
+                                "token " + holder.getToken(),
+                                "lease " + holder.getLease(),
+                                DisplayText.line(holder.getValue())));
+        }
+        table.printTo(console.out());
+        if (response.getHoldersCount() == 0) {
+            console.say("nobody holds the lock " + DisplayText.line(name) + ".");
+            return ExitCode.NOT_FOUND;
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,64 @@
+package io.dotkv.cli.strict;
+
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.strict.v1.NextRequest;
+import io.dotkv.proto.strict.v1.NextResponse;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv next}. */
+@Command(name = "next", description = "Prints unique, increasing numbers of a sequence, one on each line.")
+public final class NextCommand extends ConsoleCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the sequence.")
+    private String name = "";
+
+    @Option(names = "--count", paramLabel = "COUNT", description = "Consecutive numbers per call. Default: 1.")
+    private int count = 1;
+
+    @Option(names = "--calls", paramLabel = "COUNT", description = "Number of calls. Default: 1.")
+    private long calls = 1;
+
+    @Option(
+            names = "--cache",
+            paramLabel = "COUNT",
+            description = "Let the node reserve so many numbers at once. They then increase for this command, but not "
+                    + "across clients.")
+    private int cache;
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    public NextCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed {
+        UsageException.refuse(
+                count < 1 || calls < 1 || cache < 0, "--count, --calls and --cache take positive numbers");
+        NextRequest.Builder request =
+                NextRequest.newBuilder().setName(name).setCount(count).setCache(cache);
+        try (Client client = options.open()) {
+            for (long call = 0; call < calls; call++) {
+                NextResponse numbers = client.repeat(StrictServiceGrpc.getNextMethod(), request.build());
+                request.setAfter(numbers.getLast());
+                console.out()
+                        .println(LongStream.rangeClosed(numbers.getFirst(), numbers.getLast())
+                                .mapToObj(Long::toString)
+                                .collect(Collectors.joining("\n")));
+            }
+        }
+        return ExitCode.OK;
+    }
+}

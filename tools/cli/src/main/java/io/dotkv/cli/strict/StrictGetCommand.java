@@ -1,0 +1,81 @@
+package io.dotkv.cli.strict;
+
+import com.google.protobuf.util.Durations;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.OtherKeySpace;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.strict.v1.Entry;
+import io.dotkv.proto.strict.v1.GetRequest;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv strict get}. */
+@Command(
+        name = "get",
+        description = "Reads a strict key with its version.",
+        footer = "%n--output raw prints the exact bytes of the value, and nothing else.",
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            ExitCode.LINE_NOT_FOUND,
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE_TO_READ,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL
+        })
+final class StrictGetCommand extends ConsoleCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, as text.")
+    private String key = "";
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    StrictGetCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        try (Client client = options.open()) {
+            Entry entry = client.read(
+                            StrictServiceGrpc.getGetMethod(),
+                            GetRequest.newBuilder().setKey(key).build())
+                    .getEntry();
+            switch (output.form()) {
+                case JSON -> console.out().println(Json.of(entry));
+                case RAW -> entry.getValueBytes().concat(entry.getRawValue()).writeTo(console.bytes());
+                case TABLE -> rows(entry, new Table()).printTo(console.out());
+            }
+            if (entry.getVersion() == 0) {
+                console.say("the strict key " + DisplayText.line(key) + " has no value."
+                        + OtherKeySpace.ordinaryHint(client, entry.getKeyBytes()));
+                return ExitCode.NOT_FOUND;
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    static Table rows(Entry entry, Table table) {
+        table.row("key", DisplayText.line(entry.getKey()));
+        if (entry.getVersion() != 0) {
+            table.row("value", DisplayText.text(entry.getValueBytes().concat(entry.getRawValue())));
+        }
+        table.row("version", Long.toString(entry.getVersion()));
+        return entry.hasTtl()
+                ? table.row("expires", "in " + DisplayText.span(Durations.toMillis(entry.getTtl())))
+                : table;
+    }
+}

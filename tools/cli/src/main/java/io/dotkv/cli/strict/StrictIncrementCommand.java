@@ -1,0 +1,58 @@
+package io.dotkv.cli.strict;
+
+import com.google.protobuf.util.Durations;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.proto.strict.v1.BatchRequest;
+import io.dotkv.proto.strict.v1.IncrementRequest;
+import io.dotkv.proto.strict.v1.Operation;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv strict increment}. */
+@Command(name = "increment", description = "Adds to the number in a strict key. A missing key counts as 0.")
+final class StrictIncrementCommand extends StrictWriteCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, as text.")
+    private String key = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "AMOUNT", description = "Negative to subtract. Default: 1.")
+    private long amount = 1;
+
+    @Option(names = "--min", paramLabel = "NUMBER", description = "Change nothing if the sum would be lower.")
+    private long min = Long.MIN_VALUE;
+
+    @Option(names = "--max", paramLabel = "NUMBER", description = "Change nothing if the sum would be higher.")
+    private long max = Long.MAX_VALUE;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "If the key is created: expire after this time.")
+    private @Nullable Duration ttl;
+
+    @Mixin
+    private ConditionOptions condition = new ConditionOptions();
+
+    StrictIncrementCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    BatchRequest.Builder request() {
+        IncrementRequest.Builder request = IncrementRequest.newBuilder()
+                .setKey(key)
+                .setAmount(amount)
+                .setMin(min)
+                .setMax(max);
+        if (ttl != null) {
+            request.setTtl(Durations.fromMillis(ttl.toMillis()));
+        }
+        condition.message().ifPresent(request::setOnlyIf);
+        return BatchRequest.newBuilder().addOperations(Operation.newBuilder().setIncrement(request));
+    }
+}

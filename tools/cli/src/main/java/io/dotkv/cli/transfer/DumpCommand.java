@@ -1,0 +1,194 @@
+package io.dotkv.cli.transfer;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.Console;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.LevelOption;
+import io.dotkv.cli.option.PrefixOption;
+import io.dotkv.cli.option.StrictOption;
+import io.dotkv.cli.transfer.files.BadLine;
+import io.dotkv.cli.transfer.files.ClusterScan;
+import io.dotkv.cli.transfer.files.DumpEntry;
+import io.dotkv.cli.transfer.files.EntrySource;
+import io.dotkv.cli.transfer.files.Format;
+import io.dotkv.cli.transfer.files.LocalScan;
+import io.dotkv.cli.transfer.files.StrictKeyScan;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Channels;
+import io.dotkv.client.Client;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv dump}. */
+@Command(
+        name = "dump",
+        description = {
+            "Writes every key with its content to standard output, in byte order of the keys, in the "
+                    + "format that load reads.",
+            "jsonl holds everything: counters, sets, flags, maps and siblings.",
+            "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
+                    + "tab in the key, a line break anywhere) is skipped, counted and reported.",
+            "Pages are read one after the other and are not one consistent snapshot.",
+            "Strict keys are written only with --strict, without their versions. Load them with --strict."
+        },
+        exitCodeList = {
+            "0:everything was written",
+            ExitCode.LINE_USAGE,
+            "4:unavailable: the dump is incomplete",
+            "6:refused: some data cannot be written in this format and was skipped, or the node refused the scan",
+            ExitCode.LINE_INTERNAL
+        })
+public final class DumpCommand extends ConsoleCommand {
+    /** What to write of a key with several values. */
+    enum Siblings {
+        /** The newest value. */
+        NEWEST,
+        /** All values. With tsv each on a line of its own, the newest last: the last is the one that a load keeps. */
+        ALL;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private static final int SHOWN = 10;
+    private static final int MAX_PAGE_SIZE = 10_000;
+
+    private long entries;
+    private long conflicts;
+    private long typed;
+    private long unwritable;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    private Format format = Format.JSONL;
+
+    @Option(
+            names = "--siblings",
+            paramLabel = "WHICH",
+            description =
+                    "Which siblings to write: ${COMPLETION-CANDIDATES}. Default: all with jsonl, newest with tsv.")
+    private @Nullable Siblings siblings;
+
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
+
+    @Option(
+            names = "--local",
+            description = "Read only the local storage of the one --endpoint; no other node is read or repaired.")
+    private boolean local;
+
+    @Option(
+            names = "--page-size",
+            paramLabel = "COUNT",
+            description = "Number of keys per page, 1 to 10000. Default: ${DEFAULT-VALUE}.")
+    private int pageSize = 1000;
+
+    @Mixin
+    private StrictOption strict = new StrictOption();
+
+    @Mixin
+    private LevelOption level = new LevelOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    public DumpCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws CallFailed, IOException {
+        refuse(pageSize < 1 || pageSize > MAX_PAGE_SIZE, "--page-size is 1 to " + MAX_PAGE_SIZE + ", not " + pageSize);
+        if (!console.bytes().lockFile()) {
+            console.say(
+                    "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
+            return ExitCode.REFUSED;
+        }
+        try (Client client = local ? options.openOne(options.only("--local looks at one node")) : options.open()) {
+            EntrySource source = source(client);
+            while (source.hasNext()) {
+                for (DumpEntry entry : source.nextPage()) {
+                    entries++;
+                    write(entry);
+                }
+            }
+            console.out().flush();
+        } catch (CallFailed failure) {
+            console.say("the dump is incomplete: it ended after " + DisplayText.count(entries, "key", "keys") + ".");
+            throw failure;
+        }
+        return finish();
+    }
+
+    private EntrySource source(Client client) {
+        if (strict.isGiven()) {
+            return new StrictKeyScan(client, prefix.bytes()).inPagesOf(pageSize);
+        }
+        return local
+                ? new LocalScan(client, prefix.bytes(), pageSize)
+                : new ClusterScan(client, level.message(), prefix.bytes(), pageSize, Channels.MAX_ANSWER_BYTES);
+    }
+
+    private void write(DumpEntry entry) throws IOException {
+        boolean conflict = entry.hasSiblings();
+        conflicts += conflict ? 1 : 0;
+        switch (format) {
+            case JSONL -> line(conflict && siblings == Siblings.NEWEST ? entry.newest() : entry);
+            case TSV -> {
+                typed += entry.hasTypes() ? 1 : 0;
+                List<ByteString> values = entry.plainValues();
+                int written = siblings == Siblings.ALL ? values.size() : Math.min(1, values.size());
+                for (ByteString value : values.subList(0, written).reversed()) {
+                    line(DumpEntry.plain(entry.key(), List.of(value)));
+                }
+            }
+        }
+    }
+
+    private void line(DumpEntry entry) throws IOException {
+        try {
+            format.write(entry).writeTo(console.data());
+            console.data().write('\n');
+        } catch (BadLine cannot) {
+            unwritable++;
+            if (unwritable <= SHOWN) {
+                console.say(DisplayText.text(entry.key()) + " was skipped: " + cannot.why() + ".");
+            }
+        }
+    }
+
+    /** Says what was left out. What was asked for is no failure. */
+    private int finish() {
+        boolean all = siblings == Siblings.ALL || (siblings == null && format == Format.JSONL);
+        if (conflicts > 0) {
+            console.say(DisplayText.count(conflicts, "key has", "keys have") + " several values, written concurrently; "
+                    + (all ? "all were written." : "the newest was written; --siblings all writes each."));
+        }
+        if (typed > 0) {
+            console.say(DisplayText.count(typed, "key has", "keys have")
+                    + " counters, sets, flags or maps, which were skipped: tsv has plain values only.");
+        }
+        if (unwritable > 0) {
+            console.say(DisplayText.count(unwritable, "entry", "entries") + " skipped.");
+        }
+        boolean complete = typed == 0 && unwritable == 0 && (conflicts == 0 || siblings != null || all);
+        if (!complete) {
+            console.say("--format jsonl holds everything.");
+        }
+        return complete ? ExitCode.OK : ExitCode.REFUSED;
+    }
+}

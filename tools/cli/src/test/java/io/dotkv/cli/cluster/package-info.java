@@ -1,0 +1,4 @@
+@NullMarked
+package io.dotkv.cli.cluster;
+
+import org.jspecify.annotations.NullMarked;
