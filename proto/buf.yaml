@@ -6,7 +6,7 @@ lint:
     - STANDARD
     - COMMENTS
   except:
-    # People type these names into grpcurl: "ONE" and "FOUND", not "CONSISTENCY_ONE". See docs/decisions.
+    # People type these names into grpcurl: "ONE" and "FOUND", not "CONSISTENCY_ONE". See docs/internals/decisions.
     - ENUM_VALUE_PREFIX
 breaking:
   use:

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Forms the cluster. The member with the smallest name proposes the formation to all founders, each answers with a
  * durable promise, and the formation is agreed when all have promised. Nothing less than all will do, which is what
- * makes two clusters impossible; see {@code docs/decisions/0002-formation.md} for the argument.
+ * makes two clusters impossible; see {@code docs/internals/decisions/0002-formation.md} for the argument.
  *
  * <p>{@link Bootstrap} has {@link #promises} and {@link #formation} saved before sending or answering anything,
  * whenever a call has changed them. One thread.

@@ -27,9 +27,9 @@ import java.util.Optional;
 
 /**
  * This node's part of the cluster register. A state machine that maps events with their time to effects: see
- * {@code docs/decisions/0008-cluster-register.md}. {@link #chosen} and {@link #acceptorRecord} are saved whenever a
- * call has changed them, before anything is sent or answered. Reads the member table, which belongs to the membership.
- * One thread.
+ * {@code docs/internals/decisions/0008-cluster-register.md}. {@link #chosen} and {@link #acceptorRecord} are saved
+ * whenever a call has changed them, before anything is sent or answered. Reads the member table, which belongs to the
+ * membership. One thread.
  */
 public final class RegisterNode {
     private static final long PROPOSAL_NANOS = 2_500_000_000L;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * The retirement of the actors of a node's earlier boots: a two-phase commit of the replicas of the node's partitions.
  * Its decisions are made in the cluster register. The rules, and why they are so:
- * {@code docs/decisions/0013-retirement-of-actors.md}.
+ * {@code docs/internals/decisions/0013-retirement-of-actors.md}.
  *
  * <p>The register has a retirement in the state {@code OPEN} or {@code COMMITTED}, a replica in {@code PROMISED} or
  * {@code COMMITTED}. What stays of one in an end state is a floor ({@code RETIRED}) or nothing ({@code ABORTED}).

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>So a call without a wait does not pass the queue, and is not refused a lock that nobody takes. {@code
- * docs/decisions/0051-lock-queues-and-expiry.md} has the reasons.
+ * docs/internals/decisions/0051-lock-queues-and-expiry.md} has the reasons.
  *
  * <p>On the scheduler.
  */

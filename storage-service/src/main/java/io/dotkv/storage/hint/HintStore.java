@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * read finds them, and no clock has them.
  *
  * <p>Hints are kept under the registration of this node as a fallback, see
- * {@code docs/decisions/0032-sloppy-quorums.md}. Until the layer above has said which registrations are over, none is
- * kept.
+ * {@code docs/internals/decisions/0032-sloppy-quorums.md}. Until the layer above has said which registrations are over,
+ * none is kept.
  *
  * <p>Any thread that may wait for the disk.
  */

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * </pre>
  *
  * <p>The new replicas fill themselves while the phase is {@code JOINING}. The rules for each transition, and why no
- * acknowledged write is lost: {@code docs/decisions/0031-moving-partitions.md}.
+ * acknowledged write is lost: {@code docs/internals/decisions/0031-moving-partitions.md}.
  */
 public final class Placement {
     private final long version;

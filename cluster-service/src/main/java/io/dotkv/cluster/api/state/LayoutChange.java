@@ -52,7 +52,7 @@ public sealed interface LayoutChange extends StateChange {
 
     /**
      * The moves of these partitions come one phase further. Whoever proposes it has made sure that the conditions of
-     * the next phase hold, see {@code docs/decisions/0031-moving-partitions.md}.
+     * the next phase hold, see {@code docs/internals/decisions/0031-moving-partitions.md}.
      */
     record Advance(long after, List<PartitionId> partitions) implements LayoutChange {
         public Advance {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * it is another proposer, with another life in its ballots.
  *
  * <p>Source: Rystsov, "CASPaxos: Replicated State Machines without logs" (2018), with acceptors that change inside the
- * value as {@code docs/decisions/0008-cluster-register.md} says, which has the argument. One thread.
+ * value as {@code docs/internals/decisions/0008-cluster-register.md} says, which has the argument. One thread.
  */
 public class Proposer {
     private final long life;

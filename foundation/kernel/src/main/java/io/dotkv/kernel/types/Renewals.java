@@ -13,7 +13,7 @@ import java.util.Map;
  *
  * <p>Leaves that differ only in dot and expiry are copies of one write. Both mutators leave one of them.
  *
- * <p>The laws and their reasons: {@code docs/decisions/0044-renewals.md}.
+ * <p>The laws and their reasons: {@code docs/internals/decisions/0044-renewals.md}.
  */
 final class Renewals {
     private Renewals() {}

@@ -6,7 +6,8 @@ import io.dotkv.kernel.Row;
 import java.util.List;
 
 /**
- * A call of the protocol for strict keys to one replica. {@code docs/decisions/0034-strict-keys.md} has the protocol.
+ * A call of the protocol for strict keys to one replica. {@code docs/internals/decisions/0034-strict-keys.md} has the
+ * protocol.
  *
  * @param placement the version of the layout that it was made under
  * @param key the row of the group

@@ -12,7 +12,7 @@ import java.util.function.Function;
 /**
  * The names of pages. A page is a group without keys that holds chosen receipts of another group, in the same
  * partition. Its name is a hash of that group's row, and a number. {@code
- * docs/decisions/0050-receipts-in-pages.md} has the protocol.
+ * docs/internals/decisions/0050-receipts-in-pages.md} has the protocol.
  */
 public final class ReceiptPages {
     private static final int HASH_BYTES = 16;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable point at which an interrupted full answer continues, from any sender. It is written in the batch of the
- * rows that it describes. The rules: {@code docs/decisions/0033-resumed-copies.md}.
+ * rows that it describes. The rules: {@code docs/internals/decisions/0033-resumed-copies.md}.
  *
  * <p>One thread.
  */
