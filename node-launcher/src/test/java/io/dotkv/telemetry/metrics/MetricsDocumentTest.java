@@ -29,7 +29,8 @@ class MetricsDocumentTest {
             String name = defined.group(2).replace('.', '_')
                     + (unit.equals("1") ? "" : "_" + unit)
                     + (defined.group(1).equals("counter") ? "_total" : "");
-            DocumentedMetric row = Objects.requireNonNull(listed.remove(name), name + " has no row in docs/metrics.md");
+            DocumentedMetric row =
+                    Objects.requireNonNull(listed.remove(name), name + " has no row in docs/reference/metrics.md");
             assertThat(List.of(row.type(), row.unit())).as(name).containsExactly(defined.group(1), unit);
             assertThat(row.meaning()).startsWith(defined.group(4));
         }

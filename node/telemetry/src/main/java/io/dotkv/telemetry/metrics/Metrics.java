@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Defines metrics, each with one call. A name has dots and no unit. The unit is {@code s}, {@code By} or empty. Each
- * metric needs a row in {@code docs/metrics.md}. Any thread.
+ * metric needs a row in {@code docs/reference/metrics.md}. Any thread.
  */
 public final class Metrics {
     /** Bucket bounds for durations. */

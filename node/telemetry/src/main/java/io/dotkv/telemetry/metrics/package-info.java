@@ -1,5 +1,5 @@
 /**
- * The metrics of a node; {@code docs/metrics.md} lists them. {@code NodeMetrics} connects the layers to
+ * The metrics of a node; {@code docs/reference/metrics.md} lists them. {@code NodeMetrics} connects the layers to
  * {@code Metrics}, which defines instruments of OpenTelemetry. {@code MetricsExporters} sends them out.
  */
 @NullMarked

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Formats the status of a cluster as JSON, with the names in {@code docs/cli.md}. */
+/** Formats the status of a cluster as JSON. */
 final class ClusterStatusJson {
     private ClusterStatusJson() {}
 
