@@ -1,29 +1,32 @@
 package io.dotkv.launcher;
 
+import static io.dotkv.launcher.Repository.ROOT;
+import static io.dotkv.launcher.Repository.all;
+import static io.dotkv.launcher.Repository.files;
+import static io.dotkv.launcher.Repository.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What documents name is there: types, files behind links, and targets of make. */
+/** What documents name is there: types, files and headings behind links, and targets of make. */
 class DocumentsTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|interface|enum)\\s+([A-Z]\\w*)");
     private static final Pattern IN_PROTOS = Pattern.compile("\\b(?:message|service|rpc|enum)\\s+([A-Z]\\w*)");
     private static final Pattern FENCED = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern NAMED = Pattern.compile("`([A-Z][a-z]+[A-Z]\\w*)(?:[.#(][^`]*)?`");
-    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:\\s]+)(?:#[^)\\s]*)?\\)");
+    private static final Pattern LINK = Pattern.compile("\\]\\(([^):\\s]+)\\)");
+    private static final Pattern PAGE = Pattern.compile("(?<![\\w/])(?:\\.\\./)*(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+    private static final Pattern SOURCE =
+            Pattern.compile(".*(\\.(java|proto|md|py|sh|js|go|json|xml|ya?ml|properties)|/Makefile|/Dockerfile)");
     private static final Pattern MAKE = Pattern.compile("\\bmake ([a-z][a-z-]*)");
     private static final Pattern TARGET = Pattern.compile("(?m)^([a-z][a-z -]*):");
 
@@ -39,45 +42,24 @@ class DocumentsTest {
             "ThreadMXBean",
             "TimeGoesOn");
 
-    private static List<Path> files(Predicate<Path> which) {
-        return sources(ROOT).filter(which).sorted().toList();
-    }
-
-    /** It does not enter the folders of the build, whose files come and go while tests run. */
-    private static Stream<Path> sources(Path path) {
-        if (!Files.isDirectory(path)) {
-            return Stream.of(path);
-        }
-        try (Stream<Path> entries = Files.list(path)) {
-            return entries
-                    .filter(entry -> !entry.getFileName().toString().matches("\\..*|target|node_modules"))
-                    .toList()
-                    .stream()
-                    .flatMap(DocumentsTest::sources);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private static List<Path> documents() {
         return files(path -> path.toString().endsWith(".md"));
     }
 
-    private static String text(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static String prose(Path document) {
+        return FENCED.matcher(text(document)).replaceAll("");
     }
 
-    private static Set<String> all(Pattern pattern, String text) {
-        Set<String> found = new TreeSet<>();
-        Matcher matcher = pattern.matcher(text);
-        while (matcher.find()) {
-            found.add(matcher.group(1));
+    /** Whether a link in a document leads to a file, and to the heading after its {@code #}. */
+    private static boolean resolves(Path document, String link) {
+        String[] parts = link.split("#", 2);
+        Path target = parts[0].isEmpty() ? document : document.resolveSibling(parts[0]);
+        if (parts.length == 1 || !Files.isRegularFile(target)) {
+            return Files.exists(target);
         }
-        return found;
+        return all(HEADING, prose(target)).stream()
+                .map(heading -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", ""))
+                .anyMatch(heading -> heading.replace(' ', '-').equals(parts[1]));
     }
 
     @Test
@@ -87,7 +69,7 @@ class DocumentsTest {
         files(path -> path.toString().endsWith(".proto")).forEach(file -> known.addAll(all(IN_PROTOS, text(file))));
         List<String> unknown = new ArrayList<>();
         for (Path document : documents()) {
-            for (String name : all(NAMED, FENCED.matcher(text(document)).replaceAll(""))) {
+            for (String name : all(NAMED, prose(document))) {
                 if (!known.contains(name)) {
                     unknown.add(name + " in " + ROOT.relativize(document));
                 }
@@ -97,16 +79,35 @@ class DocumentsTest {
     }
 
     @Test
-    void linkedFilesExist() {
+    void linkedFilesAndHeadingsExist() {
         List<String> broken = new ArrayList<>();
         for (Path document : documents()) {
-            for (String link : all(LINK, FENCED.matcher(text(document)).replaceAll(""))) {
-                if (!Files.exists(document.resolveSibling(link))) {
+            for (String link : all(LINK, prose(document))) {
+                if (!resolves(document, link)) {
                     broken.add(link + " in " + ROOT.relativize(document));
                 }
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void pagesThatSourcesNameExist() {
+        List<String> broken = new ArrayList<>();
+        for (Path source : files(DocumentsTest::isSource)) {
+            for (String page : all(PAGE, text(source))) {
+                if (!resolves(ROOT.resolve("README.md"), page)) {
+                    broken.add(page + " in " + ROOT.relativize(source));
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    /** Scripts have no suffix. */
+    private static boolean isSource(Path file) {
+        return SOURCE.matcher(file.toString()).matches()
+                || (Files.isExecutable(file) && !file.getFileName().toString().contains("."));
     }
 
     @Test
