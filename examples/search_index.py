@@ -1,4 +1,4 @@
-"""Keeps a full-text index in SQLite equal to the text values of a DotKV cluster. See docs/feeds.md.
+"""Keeps a full-text index in SQLite equal to the text values of a DotKV cluster. See docs/guide/feeds.md.
 
 The changes and the token are stored in one transaction, so the program can be killed at any time.
 """

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Measures the figures of docs/feeds.md and docs/expiry.md. */
+/** Measures the figures of feeds and expiry for docs/performance.md. */
 @Tag("acceptance")
 @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
 final class FeedAndExpiryFiguresTest {

@@ -11,21 +11,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What docs/clients.md shows is what CI runs. */
+/** What docs/guide/clients.md shows is what CI runs. */
 class ClientsDocumentTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern QUOTED =
-            Pattern.compile("<!-- (docs/clients/\\S+) -->\\n```\\w+\\n(.*?)\\n```\\n", Pattern.DOTALL);
+            Pattern.compile("<!-- (examples/clients/\\S+) -->\\n```\\w+\\n(.*?)\\n```\\n", Pattern.DOTALL);
 
     private static String document() throws IOException {
-        return Files.readString(ROOT.resolve("docs/clients.md"));
+        return Files.readString(ROOT.resolve("docs/guide/clients.md"));
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"python/client.py", "python/routing.py", "node/client.js", "go/client.go", "java/Client.java"})
+    @ValueSource(strings = {"python/siblings.py", "python/client.py"})
     void theProgramsThatCiRunsAreQuotedAsTheyAre(String file) throws IOException {
-        String path = "docs/clients/" + file;
+        String path = "examples/clients/" + file;
         assertThat(QUOTED.matcher(document())
                         .results()
                         .filter(quoted -> quoted.group(1).equals(path)))
@@ -36,6 +35,6 @@ class ClientsDocumentTest {
 
     @Test
     void nothingElseIsQuoted() throws IOException {
-        assertThat(QUOTED.matcher(document()).results().map(MatchResult::group)).hasSize(5);
+        assertThat(QUOTED.matcher(document()).results().map(MatchResult::group)).hasSize(2);
     }
 }

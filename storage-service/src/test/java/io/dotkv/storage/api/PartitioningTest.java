@@ -13,7 +13,7 @@ class PartitioningTest {
     /** The file was made with another implementation of the hash, and clients test theirs with it. */
     @Test
     void partitionsAreThoseThatClientsCompute() throws IOException {
-        List<String> vectors = Files.readAllLines(Path.of("../docs/clients/partition-vectors.tsv")).stream()
+        List<String> vectors = Files.readAllLines(Path.of("../examples/clients/partition-vectors.tsv")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
         assertThat(vectors).hasSizeGreaterThan(20).allSatisfy(line -> {

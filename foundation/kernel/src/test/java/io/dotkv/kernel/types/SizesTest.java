@@ -15,7 +15,7 @@ import io.dotkv.kernel.encoding.Encoding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The sizes that docs/types.md states: bytes on the disk, and contexts, when 1, 3 or 5 replicas have coordinated. */
+/** The sizes of rows that docs/guide/types.md states, and of contexts, when 1, 3 or 5 replicas have coordinated. */
 class SizesTest {
     private static final Key KEY = Key.of("k");
     private static final Bytes TEN = Bytes.utf8("ten bytes!");
