@@ -160,7 +160,7 @@ public final class RemoteStorage implements Storage {
                 StorageServiceStub::scan,
                 StorageRequestCodec.encode(request),
                 response -> switch (response.getResultCase()) {
-                    case PAGE -> Outcome.done(StorageAnswerCodec.decode(response.getPage()));
+                    case PAGE -> Outcome.done(StorageAnswerCodec.decode(response.getPage(), request.range()));
                     case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
                     case RESULT_NOT_SET -> nothing();
                 });

@@ -31,6 +31,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
@@ -123,7 +124,7 @@ class CodecTest {
             new Kind<RowPage, io.dotkv.proto.storage.v1.Page>(
                     Messages::page,
                     StorageAnswerCodec::encode,
-                    (message, page) -> StorageAnswerCodec.decode(message),
+                    (message, page) -> StorageAnswerCodec.decode(message, ScanRange.ALL),
                     io.dotkv.proto.storage.v1.Page.parser()));
 
     @Test

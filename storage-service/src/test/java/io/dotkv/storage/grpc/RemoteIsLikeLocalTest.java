@@ -16,6 +16,7 @@ import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.MemoryEngine;
@@ -53,6 +54,9 @@ class RemoteIsLikeLocalTest {
             }
             Requests.Scan scan = new Requests.Scan(0, Bytes.EMPTY, Bytes.EMPTY, 150, Set.of(), soon());
             assertThat(done(both.remote.scan(scan))).isEqualTo(done(local.scan(scan)));
+            ScanRange descending = new ScanRange(Bytes.EMPTY, Bytes.EMPTY, true);
+            Requests.Scan reverse = new Requests.Scan(0, Bytes.EMPTY, Bytes.EMPTY, 150, Set.of(), soon(), descending);
+            assertThat(done(both.remote.scan(reverse))).isEqualTo(done(local.scan(reverse)));
             assertThat(done(both.remote.clocks(Set.of()))).isEqualTo(done(local.clocks(Set.of())));
             assertThat(done(both.remote.describe())).isEqualTo(done(local.describe()));
 

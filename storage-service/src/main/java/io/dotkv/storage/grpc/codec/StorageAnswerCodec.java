@@ -21,6 +21,7 @@ import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.StorageDescription;
 import java.util.ArrayList;
@@ -178,13 +179,18 @@ public final class StorageAnswerCodec {
         return message.build();
     }
 
-    public static RowPage decode(io.dotkv.proto.storage.v1.Page page) throws MalformedException {
+    public static RowPage decode(io.dotkv.proto.storage.v1.Page page, ScanRange range) throws MalformedException {
         List<RowPage.KeyedRow> rows = new ArrayList<>(page.getRowsCount());
         for (var row : page.getRowsList()) {
             rows.add(new RowPage.KeyedRow(AlgebraCodec.decodeKey(row.getKey()), AlgebraCodec.decode(row.getRow())));
             int last = rows.size() - 1;
-            if (last > 0 && rows.get(last - 1).key().compareTo(rows.get(last).key()) >= 0) {
-                throw new MalformedException("the keys of a page do not ascend");
+            if (last > 0
+                    && range.order()
+                                    .compare(
+                                            rows.get(last - 1).key(),
+                                            rows.get(last).key())
+                            >= 0) {
+                throw new MalformedException("the keys of a page are not in the order of the scan");
             }
         }
         Map<PartitionId, DotSet> covered = new TreeMap<>();
