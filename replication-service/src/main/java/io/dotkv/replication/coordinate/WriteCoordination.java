@@ -6,6 +6,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -148,11 +149,13 @@ final class WriteCoordination {
 
     /**
      * The delta with nothing but what the write has made. That of an earlier try is the whole row of today, and a
-     * replica would refuse it later if actors of the others were retired.
+     * replica would refuse it later if actors of the others were retired. Data types and renewals stay whole: their
+     * context also covers what the other leaves replaced.
      */
     private static Delta ownPartOf(StampedWrite made) {
         Delta delta = made.delta();
-        if (!made.repeated()) {
+        if (!made.repeated()
+                || delta.leaves().stream().anyMatch(leaf -> !leaf.path().isEmpty() || leaf.renewal() != null)) {
             return delta;
         }
         List<Leaf> own = delta.leaves().stream()
@@ -293,20 +296,21 @@ final class WriteCoordination {
     }
 
     /**
-     * What the client is told that it covers. The delta of an earlier try is the whole row of today; what has come
-     * beside it is left out, since the client has not seen it, and the next put with this context must not replace it.
+     * What the client is told that it covers. The delta of an earlier try is the whole row of today, and that of an
+     * update may carry leaves of others. These are left out, since the client has not seen them, and the next put with
+     * this context must not replace them.
      */
     private static DotSet shownTo(StampedWrite made) {
         Delta delta = made.delta();
-        if (!made.repeated()) {
-            return delta.context();
+        List<Dot> own = made.repeated() ? delta.events().subList(0, 1) : delta.events();
+        List<Dot> others = new ArrayList<>(0);
+        for (Leaf leaf : delta.leaves()) {
+            Renewal renewal = leaf.renewal();
+            if (!own.contains(leaf.dot()) && (renewal == null || !own.contains(renewal.dot()))) {
+                others.add(leaf.dot());
+            }
         }
-        Dot own = delta.events().getFirst();
-        List<Dot> others = delta.leaves().stream()
-                .map(Leaf::dot)
-                .filter(dot -> !dot.equals(own))
-                .toList();
-        return delta.context().sparing(DotSet.of(others));
+        return others.isEmpty() ? delta.context() : delta.context().sparing(DotSet.of(others));
     }
 
     private List<WriteEffect> unknown(String last) {

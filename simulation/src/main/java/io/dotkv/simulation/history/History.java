@@ -172,8 +172,8 @@ public final class History {
     /** Whether an answer shows what that dot wrote: as itself, or as an equal value that was written concurrently. */
     public boolean showsValueOf(Key key, Collection<Leaf> values, Dot dot) {
         return shows(values, dot)
-                || issue(key, dot).map(IssuedDot::delta).stream()
-                        .flatMap(delta -> delta.leaves().stream())
+                || issue(key, dot).stream()
+                        .flatMap(issue -> issue.written().stream())
                         .anyMatch(written ->
                                 values.stream().anyMatch(leaf -> leaf.payload().equals(written.payload())));
     }

@@ -3,7 +3,9 @@ package io.dotkv.simulation.history;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import java.util.List;
 
 /**
  * A dot that was assigned to a mutation.
@@ -20,17 +22,26 @@ public record IssuedDot(PartitionId partition, Delta delta, String requestId, St
         return delta.key();
     }
 
+    /** The leaves that it made, without those that its delta carries along. */
+    public List<Leaf> written() {
+        return delta.leaves().stream()
+                .filter(leaf -> delta.events().contains(leaf.dot()))
+                .toList();
+    }
+
     public boolean isPut() {
-        return !delta.leaves().isEmpty();
+        return !written().isEmpty();
     }
 
     /** Whether it is a put of a plain value. */
     public boolean isOfPlainValue() {
-        return isPut() && delta.leaves().getFirst().path().isEmpty();
+        return isPut() && written().getFirst().path().isEmpty();
     }
 
     /** Whether it replaces or deletes what that dot wrote. */
     public boolean covers(Dot other) {
-        return !delta.events().contains(other) && delta.context().contains(other);
+        return !delta.events().contains(other)
+                && delta.context().contains(other)
+                && !History.shows(delta.leaves(), other);
     }
 }

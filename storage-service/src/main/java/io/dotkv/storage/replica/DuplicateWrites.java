@@ -104,7 +104,7 @@ final class DuplicateWrites {
         try {
             Delta delta = new Update(addition.inverse().steps(), expiresMillis)
                     .draft(key, row.fill(rows.clock()), history.next(own, key), newest, 0)
-                    .delta();
+                    .delta(peers.everywhere(rows.clock()));
             rows.join(history.record(delta, row, wallMillis, false), row);
         } catch (ImpossibleChangeException e) {
             // The share is at the end of its range.

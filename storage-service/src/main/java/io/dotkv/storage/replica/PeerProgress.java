@@ -204,6 +204,11 @@ public final class PeerProgress {
         return confirmed;
     }
 
+    /** The same with the events of retired actors, which all peers have. */
+    DotSet everywhere(DotSet clock) {
+        return confirmed(clock).union(clock.wholeBoots());
+    }
+
     /** Whether so many peers have these events that with the own replica they are a majority. */
     synchronized boolean isWithMajority(DotSet events) {
         long with = peers.values().stream()

@@ -324,7 +324,7 @@ public final class Replica {
         if (!update.isRestore()) {
             settings.keyLimits().check(before.leaves(), draft.leaves());
         }
-        StampedWrite made = join(draft.delta(), before, time, name);
+        StampedWrite made = join(draft.delta(maintenance.peers().everywhere(rows.clock())), before, time, name);
         if (name != null) {
             // What is gone here may have been replaced by a try that this one has replaced.
             rows.writes().replaced(name, own, rows.clock());

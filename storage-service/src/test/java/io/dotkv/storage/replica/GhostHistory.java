@@ -6,6 +6,8 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -44,10 +47,9 @@ final class GhostHistory {
             this.request = request;
             this.dot = delta.events().getFirst();
             this.key = delta.key();
-            this.path = delta.leaves().isEmpty()
-                    ? Bytes.EMPTY
-                    : delta.leaves().getFirst().path();
-            this.put = !delta.leaves().isEmpty();
+            Optional<Leaf> made = new Row(delta.leaves(), delta.context()).leaf(dot);
+            this.path = made.map(Leaf::path).orElse(Bytes.EMPTY);
+            this.put = made.isPresent();
             this.replaced = replaced;
         }
 

@@ -161,8 +161,31 @@ public final class Draft {
         next++;
     }
 
-    /** The delta of all steps. */
-    public Delta delta() {
+    /**
+     * The delta of all steps, with the leaves that must travel with it.
+     *
+     * <p>A step that covers dead dots covers those of the key's other parts too, since nothing tells them apart. A
+     * replica that lacks the leaf which replaced such a dot would then have neither, and for good if that leaf is lost.
+     * So the delta brings the leaves that a replica may lack.
+     *
+     * @param everywhere the events that all replicas have durably
+     */
+    public Delta delta(DotSet everywhere) {
+        List<Leaf> carried = dead == ExactContext.Dead.NONE || isWholeRow
+                ? List.of()
+                : kept.stream().filter(leaf -> !everywhere.contains(leaf.dot())).toList();
+        if (carried.stream()
+                .noneMatch(leaf ->
+                        dead == ExactContext.Dead.SEEN || leaf.dot().actor().equals(actor))) {
+            return delta(made, dead);
+        }
+        List<Leaf> leaves = new ArrayList<>(carried);
+        leaves.addAll(made);
+        leaves.sort(Comparator.comparing(Leaf::dot));
+        return delta(leaves, ExactContext.Dead.SEEN);
+    }
+
+    private Delta delta(List<Leaf> leaves, ExactContext.Dead reach) {
         List<Dot> events = new ArrayList<>();
         for (long counter = first; counter < next; counter++) {
             events.add(new Dot(actor, counter));
@@ -173,12 +196,13 @@ public final class Draft {
         }
         replaced.sort(Comparator.comparing(Leaf::dot));
         DotSet spared = Row.dotsOf(kept);
-        DotSet covered = switch (dead) {
+        DotSet covered = switch (reach) {
             case NONE -> DotSet.EMPTY;
             case OWN -> DotSet.upTo(actor, first - 1).minus(spared);
             case SEEN -> exported.context().sparing(spared);
         };
         DotSet context = covered.union(alsoCovered).union(Row.dotsOf(replaced)).union(DotSet.of(events));
-        return new Delta(key, made, context, events);
+        return new Delta(
+                key, leaves, leaves.size() == made.size() ? context : context.union(Row.dotsOf(leaves)), events);
     }
 }

@@ -43,7 +43,7 @@ class RenewalsTest {
 
         Row update(Update update, long millis) throws ImpossibleChangeException {
             return take(update.draft(KEY, row, next(), HybridTime.ofMillis(millis + aheadMillis), 0)
-                    .delta());
+                    .delta(row.context()));
         }
 
         Row take(Delta delta) {

@@ -69,7 +69,7 @@ class SizesTest {
         for (int node = 1; node <= replicas; node++) {
             Delta delta = new Update(List.of(step))
                     .draft(KEY, Row.EMPTY, new Dot(new Actor(node, 1), BEFORE), HybridTime.ofMillis(1))
-                    .delta();
+                    .delta(DotSet.EMPTY);
             row = row.join(new Row(delta.leaves(), delta.context()));
         }
         return row;

@@ -117,8 +117,8 @@ final class TypedHistory {
             } catch (ImpossibleChangeException e) {
                 throw new AssertionError(e);
             }
-            made.set(record(replica, drawn, draft.delta().events().getFirst(), time));
-            Delta delta = fault.of(draft.delta(), drawn.change(), seen);
+            made.set(record(replica, drawn, draft.delta(seen.context()).events().getFirst(), time));
+            Delta delta = fault.of(draft.delta(seen.context()), drawn.change(), seen);
             Row ofStep = new Row(delta.leaves(), delta.context());
             seen = seen.join(ofStep);
             row = row.join(ofStep);
@@ -135,7 +135,7 @@ final class TypedHistory {
     private static void checkAtOnce(Delta joined, Update update, Row before, HybridTime time) {
         Delta atOnce;
         try {
-            atOnce = update.draft(KEY, before, joined.events().getFirst(), time).delta();
+            atOnce = update.draft(KEY, before, joined.events().getFirst(), time).delta(before.context());
         } catch (ImpossibleChangeException e) {
             throw new AssertionError(e);
         }

@@ -8,6 +8,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -19,7 +20,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Updates one by one, on a row that one node writes. */
 class UpdateTest {
@@ -38,6 +43,37 @@ class UpdateTest {
         assertThat(delta.events()).containsExactly(new Dot(A, 7), new Dot(A, 8), new Dot(A, 9));
         assertThat(delta.leaves()).extracting(Leaf::dot).containsExactly(new Dot(A, 8));
         assertThat(delta.context().contains(new Dot(A, 9))).isTrue();
+    }
+
+    static Stream<Arguments> changesOfTwoParts() {
+        Place field = new Place(List.of(Bytes.utf8("f")), DataType.REGISTER);
+        Step count = new Step(COUNTER, new TypeChange.Increase(5));
+        Step countOther = new Step(new Place(List.of(Bytes.utf8("g")), DataType.COUNTER), new TypeChange.Increase(1));
+        Step put = new Step(field, new TypeChange.Put(Bytes.utf8("v")));
+        Step removePear = new Step(SET, new TypeChange.Remove(Bytes.utf8("pear")));
+        return Stream.of(count, put, ADD_FIG)
+                .flatMap(first -> Stream.of(countOther, removePear).map(other -> Arguments.of(first, other)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changesOfTwoParts")
+    void aReplicaThatMissedAChangeKeepsThatPartWhenAnotherChanges(Step first, Step other) throws Exception {
+        Row behind = after(Row.EMPTY, A, 1, first);
+        Row ahead = after(behind, A, 2, first);
+        Delta delta = new Update(List.of(other))
+                .draft(KEY, ahead, new Dot(A, 3), HybridTime.ofMillis(3))
+                .delta(behind.context());
+        assertThat(behind.join(new Row(delta.leaves(), delta.context()))).isEqualTo(after(ahead, A, 3, other));
+    }
+
+    @Test
+    void anAdditionCarriesNoShareOfOtherActors() throws Exception {
+        Step count = new Step(COUNTER, new TypeChange.Increase(5));
+        Row row = after(after(Row.EMPTY, B, 1, count), A, 1, count);
+        Delta delta = new Update(List.of(count))
+                .draft(KEY, row, new Dot(A, 2), HybridTime.ofMillis(2))
+                .delta(DotSet.EMPTY);
+        assertThat(delta.leaves()).extracting(Leaf::dot).containsExactly(new Dot(A, 2));
     }
 
     @Test
@@ -140,7 +176,7 @@ class UpdateTest {
     private static Delta delta(Row row, Actor actor, long counter, Step... steps) throws ImpossibleChangeException {
         return new Update(List.of(steps))
                 .draft(KEY, row, new Dot(actor, counter), HybridTime.ofMillis(counter))
-                .delta();
+                .delta(row.context());
     }
 
     private static Row after(Row row, Actor actor, long counter, Step... steps) throws ImpossibleChangeException {

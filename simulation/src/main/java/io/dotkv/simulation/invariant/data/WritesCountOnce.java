@@ -130,7 +130,7 @@ public final class WritesCountOnce implements Invariant {
         Dot dot = issue.delta().events().get(addition.step());
         return isTaken(replica, dot)
                 || history.of(issue.key()).stream()
-                        .flatMap(other -> other.delta().leaves().stream())
+                        .flatMap(other -> other.written().stream())
                         .anyMatch(leaf -> leaf.path().equals(addition.path())
                                 && leaf.dot().actor().equals(dot.actor())
                                 && leaf.dot().counter() > dot.counter()
