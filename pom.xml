@@ -53,6 +53,9 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest generator of stubs that is published for Linux too. Its code runs on later versions. -->
     <grpc-generator.version>1.83.0</grpc-generator.version>
+    <!-- Those that this release of gRPC is tested with: change them with it. -->
+    <netty.version>4.2.17.Final</netty.version>
+    <tcnative.version>2.0.81.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -197,6 +200,23 @@
         <groupId>io.dotkv</groupId>
         <artifactId>telemetry</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-transport-native-epoll</artifactId>
+        <version>${netty.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-transport-native-epoll</artifactId>
+        <version>${netty.version}</version>
+        <classifier>linux-aarch_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
       </dependency>
       <!-- gRPC pulls the android flavour otherwise. -->
       <dependency>

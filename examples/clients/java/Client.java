@@ -3,7 +3,7 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBl
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -7,6 +7,7 @@
     </encoder>
   </appender>
   <logger name="io.grpc" level="WARN"/>
+  <logger name="io.netty" level="WARN"/>
   <root level="${DOTKV_LOG:-INFO}">
     <appender-ref ref="stderr"/>
   </root>

@@ -3,7 +3,7 @@ package io.dotkv.launcher;
 import io.dotkv.cli.format.Console;
 import io.dotkv.client.Channels;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

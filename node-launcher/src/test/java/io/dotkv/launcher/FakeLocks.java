@@ -16,7 +16,7 @@ import io.dotkv.proto.strict.v1.UnlockRequest;
 import io.dotkv.proto.strict.v1.UnlockResponse;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;

@@ -22,7 +22,7 @@ import io.dotkv.proto.security.v1.Token;
 import io.dotkv.proto.security.v1.User;
 import io.dotkv.tls.Secrets;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.dotkv.client;
 
 import io.dotkv.tls.TlsFiles;
-import io.grpc.netty.shaded.io.grpc.netty.InternalNettyChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.InternalNettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

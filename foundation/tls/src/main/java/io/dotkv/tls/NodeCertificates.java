@@ -1,7 +1,7 @@
 package io.dotkv.tls;
 
 import com.google.common.base.Throwables;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;

@@ -7,7 +7,7 @@ import io.dotkv.launcher.Run;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.TlsFiles;
 import io.dotkv.wire.HostPort;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

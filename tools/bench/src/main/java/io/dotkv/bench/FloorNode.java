@@ -3,7 +3,7 @@ package io.dotkv.bench;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Endpoint;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.IOException;
 import java.net.InetSocketAddress;

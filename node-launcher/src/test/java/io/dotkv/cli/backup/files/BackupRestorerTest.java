@@ -15,7 +15,7 @@ import io.dotkv.proto.backup.v1.RestoreRowsRequest;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.server.limits.RequestSize;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

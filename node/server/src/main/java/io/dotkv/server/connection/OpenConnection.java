@@ -2,12 +2,12 @@ package io.dotkv.server.connection;
 
 import io.dotkv.tls.CertificateChain;
 import io.grpc.Attributes;
-import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiationEvent;
-import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

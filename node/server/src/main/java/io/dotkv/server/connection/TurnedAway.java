@@ -2,7 +2,7 @@ package io.dotkv.server.connection;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
-import io.grpc.netty.shaded.io.netty.util.NetUtil;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.EnumMap;

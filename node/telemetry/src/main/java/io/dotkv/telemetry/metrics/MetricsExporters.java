@@ -3,7 +3,7 @@ package io.dotkv.telemetry.metrics;
 import com.google.common.base.Suppliers;
 import io.dotkv.telemetry.otlp.OtlpTarget;
 import io.dotkv.wire.HostPort;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.prometheus.PrometheusMetricReader;
 import io.opentelemetry.sdk.metrics.Aggregation;

@@ -18,7 +18,7 @@ import io.dotkv.telemetry.otlp.OtelVariables;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerStreamTracer;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import java.io.IOException;
 import java.time.Instant;
