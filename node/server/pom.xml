@@ -25,11 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>replication-service</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>cli</artifactId>
+      <artifactId>wire</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -9,6 +9,7 @@ import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.Value;
 import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -60,7 +61,7 @@ class WireCompressionTest {
                 loops,
                 NodeSecurity.none(),
                 answerer,
-                64L << 20,
+                new MemoryPlan(0, 0, 0, 0, 64L << 20),
                 List.of(new Echo()),
                 List.of());
         server.start();

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
+import io.dotkv.cli.format.UsageException;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.server.limits.OwnMemory;
 import java.util.Optional;
@@ -38,12 +39,16 @@ public final class MemoryOptions {
                 bytes("--memory-mib", memoryMib),
                 bytes("--block-cache-mib", blockCacheMib),
                 bytes("--memtable-mib", memtableMib));
-        return MemoryPlan.of(
-                wishes,
-                OwnMemory.usual(),
-                OwnMemory.total(),
-                Runtime.getRuntime().maxMemory(),
-                maxValueBytes);
+        try {
+            return MemoryPlan.of(
+                    wishes,
+                    OwnMemory.usual(),
+                    OwnMemory.total(),
+                    Runtime.getRuntime().maxMemory(),
+                    maxValueBytes);
+        } catch (IllegalArgumentException tooSmall) {
+            throw new UsageException(String.valueOf(tooSmall.getMessage()));
+        }
     }
 
     private Optional<Long> bytes(String option, @Nullable Integer mib) {

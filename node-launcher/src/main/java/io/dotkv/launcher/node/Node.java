@@ -59,7 +59,7 @@ final class Node {
         this.settings = settings;
         this.log = log;
         NodeSecurity security = NodeSecurity.open(
-                settings.security(), settings.data(), settings.memory().network() / 8);
+                settings.security(), settings.data(), settings.memory().userBytes());
         this.metrics = new NodeMetrics(
                 settings.metrics(),
                 settings.name().name(),
@@ -75,7 +75,7 @@ final class Node {
                 ports.loops(),
                 security,
                 settings.wireCompression(),
-                settings.memory().network(),
+                settings.memory(),
                 layers.services(),
                 metrics.tracers());
     }

@@ -10,6 +10,7 @@ import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.NodeServer;
 import io.dotkv.server.WireCompression;
+import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.HostPort;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.Channel;
@@ -53,7 +54,7 @@ class ListeningTest {
                 loops,
                 NodeSecurity.none(),
                 WireCompression.NONE,
-                64L << 20,
+                new MemoryPlan(0, 0, 0, 0, 64L << 20),
                 List.of(),
                 List.of());
         server.start();

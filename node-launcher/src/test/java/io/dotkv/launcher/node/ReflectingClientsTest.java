@@ -11,6 +11,7 @@ import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.NodeServer;
 import io.dotkv.server.WireCompression;
+import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.HostPort;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -36,7 +37,7 @@ class ReflectingClientsTest {
                 loops,
                 NodeSecurity.none(),
                 WireCompression.NONE,
-                64L << 20,
+                new MemoryPlan(0, 0, 0, 0, 64L << 20),
                 List.of(new Limits()),
                 List.of());
         server.start();

@@ -7,6 +7,7 @@ import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.NodeServer;
 import io.dotkv.server.WireCompression;
+import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -39,7 +40,7 @@ class StrangersTest {
             loops,
             NodeSecurity.none(),
             WireCompression.NONE,
-            64L << 20,
+            new MemoryPlan(0, 0, 0, 0, 64L << 20),
             List.of(),
             List.of());
 

@@ -12,6 +12,7 @@ import io.dotkv.server.EventLoops;
 import io.dotkv.server.NodeServer;
 import io.dotkv.server.WireCompression;
 import io.dotkv.server.connection.UnreadStreams;
+import io.dotkv.server.limits.MemoryPlan;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -40,7 +41,7 @@ class UnreadStreamsTest {
             loops,
             NodeSecurity.none(),
             WireCompression.NONE,
-            64L << 20,
+            new MemoryPlan(0, 0, 0, 0, 64L << 20),
             List.of(() -> ServerInterceptors.intercept(new LargeAnswer(), new UnreadStreams(new HeldTimers()))),
             List.of());
     private final ManagedChannel channel;

@@ -2,6 +2,7 @@ package io.dotkv.security;
 
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.PipelineRequest;
@@ -44,9 +45,6 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** The same for a stream of requests. The transport keeps those that are not asked for yet. */
     private static final int STREAM_BYTES = 256 << 10;
-
-    /** Smaller answers always pass. */
-    private static final int SMALL_BYTES = 16 << 10;
 
     /**
      * For sending a request, or taking an answer. Counted in ticks, so that a pause of this process does not count.
@@ -284,7 +282,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** The result of a write is always told. A strict batch with a large answer has changed nothing. */
     private void countAnswer(int size) {
         try {
-            if (size > SMALL_BYTES && rule.level() == AccessLevel.READ) {
+            if (size > ByteBudget.SMALL_BYTES && rule.level() == AccessLevel.READ) {
                 requireRoom(Code.RESOURCE_EXHAUSTED);
             }
             count(size);

@@ -1,21 +1,22 @@
 package io.dotkv.security;
 
 import com.google.rpc.Code;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.security.v1.User;
 import io.dotkv.tls.DeniedException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** What one user consumes at this node. Any thread. */
 final class UserQuota {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final long defaultBytes;
-    private final AtomicLong bytes = new AtomicLong();
+    /** Its limit holds unless the user has another. */
+    private final ByteBudget bytes;
+
     private long freeAtNanos;
 
     UserQuota(long defaultBytes, long nowNanos) {
-        this.defaultBytes = defaultBytes;
+        this.bytes = new ByteBudget(defaultBytes);
         this.freeAtNanos = nowNanos;
     }
 
@@ -41,15 +42,15 @@ final class UserQuota {
 
     /** Counts bytes, or returns them if the number is negative. */
     void addBytes(long more) {
-        bytes.addAndGet(more);
+        bytes.add(more);
     }
 
     /** Refuses a call if the other calls of the user fill its limit. So a single message of any size passes. */
     void requireRoom(User user, long ownBytes, Code code) {
         long limit = user.getLimits().getBytesInFlight() == 0
-                ? defaultBytes
+                ? bytes.maxBytes()
                 : user.getLimits().getBytesInFlight();
-        if (bytes.get() - ownBytes >= limit) {
+        if (bytes.heldBytes() - ownBytes >= limit) {
             throw new DeniedException(
                     code,
                     "TOO_MANY_BYTES",

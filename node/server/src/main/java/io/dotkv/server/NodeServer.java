@@ -15,6 +15,7 @@ import io.dotkv.server.connection.PlainHttp;
 import io.dotkv.server.connection.ReflectingClients;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.limits.IncomingRequests;
+import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.server.pause.Heartbeat;
 import io.dotkv.server.pause.HeldCalls;
 import io.dotkv.server.pause.ProcessPauses;
@@ -82,19 +83,16 @@ public final class NodeServer {
     private final Server server;
     private volatile boolean serving;
 
-    /** @param networkBytes of messages that come in or have not gone out; a part is left to streams and connections */
     public NodeServer(
             SocketAddress address,
             EventLoops loops,
             Guard security,
             WireCompression compression,
-            long networkBytes,
+            MemoryPlan memory,
             List<BindableService> services,
             List<ServerStreamTracer.Factory> tracers) {
         this.connections = new Connections(
-                Connections.bound(FileLimits.ofProcess(), networkBytes),
-                security.connectionsPerAddress(),
-                System::nanoTime);
+                Connections.bound(FileLimits.ofProcess(), memory), security.connectionsPerAddress(), System::nanoTime);
         this.tls = security.certificates().map(own -> own::server);
         this.names = services.stream()
                 .map(service -> service.bindService().getServiceDescriptor().getName())
@@ -102,7 +100,7 @@ public final class NodeServer {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .bossEventLoopGroup(loops.workers())
                 .workerEventLoopGroup(loops.workers())
-                .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers(), networkBytes / 8))
+                .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers(), memory.anonymousBytes()))
                 .protocolNegotiator(watched)
                 .directExecutor()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -114,10 +112,10 @@ public final class NodeServer {
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
                 .keepAliveTime(IDLE_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
-                .addStreamTracerFactory(new IncomingRequests(networkBytes / 3));
+                .addStreamTracerFactory(new IncomingRequests(memory.incomingBytes()));
         tracers.forEach(builder::addStreamTracerFactory);
         compression.ofAnswers().forEach(builder::intercept);
-        ParsedRequests parsed = new ParsedRequests(networkBytes / 4, security);
+        ParsedRequests parsed = new ParsedRequests(memory.unsentAnswerBytes(), security);
         ReflectingClients reflecting = new ReflectingClients();
         Stream.of(
                         health.getHealthService(),

@@ -1,10 +1,12 @@
 package io.dotkv.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.server.limits.IncomingRequests;
-import io.dotkv.server.limits.UnsentAnswers;
+import io.dotkv.server.limits.NoRoom;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerCall;
@@ -15,22 +17,24 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.io.InputStream;
-import java.util.concurrent.atomic.AtomicLong;
+import java.io.UncheckedIOException;
 
 /**
  * Answers requests that cannot be parsed with INVALID_ARGUMENT. Left to itself the transport takes them for a defect of
- * the handler: it answers UNKNOWN and logs a stack trace for each. Also keeps the large answers that have not gone out
- * yet within bounds.
+ * the handler: it answers UNKNOWN and logs a stack trace for each. Also limits the answers to single
+ * calls that have not gone out: the transport keeps them outside of the heap and without a bound. Streams have flow
+ * control of their own.
  */
 final class ParsedRequests implements ServerInterceptor {
-    private final UnsentAnswers unsent;
+    private final ByteBudget unsent;
     private final Guard security;
 
     /** @param unsentBytes how many bytes of answers to single calls may wait to go out */
     ParsedRequests(long unsentBytes, Guard security) {
         this.security = security;
-        unsent = new UnsentAnswers(unsentBytes);
+        unsent = new ByteBudget(unsentBytes);
     }
 
     /** The same service, which parses its requests inside the call. */
@@ -40,9 +44,9 @@ final class ParsedRequests implements ServerInterceptor {
 
     @Override
     public <Q, R> Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        RefusableCall<Q, R> refusable = new RefusableCall<>(call, unsent);
+        RefusableCall<Q, R> refusable = new RefusableCall<>(call, unsent.new Share());
         if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-            IncomingRequests.onNoRoom(() -> refusable.refuse(UnsentAnswers.refusalOfRequest()));
+            IncomingRequests.onNoRoom(() -> refusable.refuse(NoRoom.forRequest()));
         }
         return new Parser<>(next.startCall(refusable, headers), refusable);
     }
@@ -118,32 +122,37 @@ final class ParsedRequests implements ServerInterceptor {
 
     /** The call as the handler sees it: cancelled once it was refused. */
     private static final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-        private final UnsentAnswers unsent;
-        private final AtomicLong unsentBytes = new AtomicLong();
+        private final ByteBudget.Share unsent;
         private volatile boolean refused;
 
-        RefusableCall(ServerCall<Q, R> call, UnsentAnswers unsent) {
+        RefusableCall(ServerCall<Q, R> call, ByteBudget.Share unsent) {
             super(call);
             this.unsent = unsent;
         }
 
         /** The call is over: its answer has gone out, or never will. */
         void ended() {
-            unsent.give(unsentBytes.getAndSet(0));
+            unsent.release();
         }
 
         /** Whether the answer to a single call has room until it has gone out; refuses the call if not. */
         private boolean hasRoomFor(R message) {
-            if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
-                return true;
-            }
-            long bytes = UnsentAnswers.sizeOf(message);
-            if (!unsent.take(bytes)) {
-                refuse(UnsentAnswers.refusal(getMethodDescriptor().getFullMethodName()));
+            if (getMethodDescriptor().getType().serverSendsOneMessage() && !unsent.grow(sizeOf(message))) {
+                refuse(NoRoom.forAnswerOf(getMethodDescriptor().getFullMethodName()));
                 return false;
             }
-            unsentBytes.addAndGet(bytes);
             return true;
+        }
+
+        /** The bytes of a message that the transport can write as it is. */
+        private static long sizeOf(Object message) {
+            try {
+                return message instanceof KnownLength && message instanceof InputStream encoded
+                        ? encoded.available()
+                        : 0;
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
         }
 
         void refuse(StatusRuntimeException refusal) {

@@ -1,9 +1,9 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.kernel.ByteBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Admits requests up to a limit on their number and bytes, and refuses the others. A request that is admitted leaves
@@ -14,16 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RequestAdmission {
     private volatile int maxRequests;
-    private final long maxBytes;
     private final AtomicInteger requests = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
+    private final ByteBudget bytes;
     private final AtomicInteger running = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean closed;
 
     public RequestAdmission(int maxRequests, long maxBytes) {
         this.maxRequests = maxRequests;
-        this.maxBytes = maxBytes;
+        this.bytes = new ByteBudget(maxBytes);
     }
 
     /** Changes the limit on the number of requests. Those that were admitted stay. */
@@ -33,12 +32,8 @@ public final class RequestAdmission {
 
     /** Lets a request in unless a limit is reached or it is closed; then nothing is counted. */
     public boolean enter(long requestBytes) {
-        if (requests.incrementAndGet() > maxRequests) {
+        if (requests.incrementAndGet() > maxRequests || !bytes.tryTake(requestBytes)) {
             requests.decrementAndGet();
-            return false;
-        }
-        if (bytes.addAndGet(requestBytes) > maxBytes) {
-            leave(requestBytes);
             return false;
         }
         running.incrementAndGet();
@@ -56,17 +51,12 @@ public final class RequestAdmission {
      * larger could never be read.
      */
     public boolean grow(long moreBytes, long heldBytes) {
-        long before = bytes.getAndAdd(moreBytes);
-        if (before > heldBytes && before + moreBytes > maxBytes) {
-            shrink(moreBytes);
-            return false;
-        }
-        return true;
+        return bytes.tryTake(moreBytes, heldBytes);
     }
 
     /** Gives back what {@link #grow} counted. */
     public void shrink(long fewerBytes) {
-        bytes.addAndGet(-fewerBytes);
+        bytes.release(fewerBytes);
     }
 
     /** A request that is in begins once more, and will be {@linkplain #done done} twice. */
@@ -76,7 +66,7 @@ public final class RequestAdmission {
 
     /** A request was answered. */
     public void leave(long requestBytes) {
-        bytes.addAndGet(-requestBytes);
+        bytes.release(requestBytes);
         requests.decrementAndGet();
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.replication.grpc;
 
 import com.google.rpc.Status;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.GetResult;
@@ -26,11 +27,11 @@ final class BatchGets implements BatchResults<GetResponse, GetManyResponse> {
 
     private final List<GetResult> results;
     private final int maxBytes;
-    private final AnswerRoom.Share room;
+    private final ByteBudget.Share room;
     private long bytes;
     private boolean isFull;
 
-    BatchGets(int count, int maxBytes, AnswerRoom.Share room) {
+    BatchGets(int count, int maxBytes, ByteBudget.Share room) {
         this.results = new ArrayList<>(Collections.nCopies(count, LEFT_OUT));
         this.maxBytes = maxBytes;
         this.room = room;

@@ -1,5 +1,6 @@
 package io.dotkv.replication.grpc;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.CombineSetsResponse;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
@@ -22,7 +23,7 @@ import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import java.util.function.BiConsumer;
 
 /** One call for many keys. It runs the service's operations for single keys, all with the same deadline. */
-record BatchRpc(ReplicationGrpcService service, AnswerRoom.Share room, long deadlineNanos) {
+record BatchRpc(ReplicationGrpcService service, ByteBudget.Share room, long deadlineNanos) {
     void getMany(GetManyRequest request, RpcAnswer<GetManyResponse> answer) {
         BiConsumer<GetRequest, RpcAnswer<GetResponse>> get =
                 (one, slot) -> service.get(ReplicationRequestCodec.allowingParts(one), deadlineNanos, slot);

@@ -2,6 +2,7 @@ package io.dotkv.replication.grpc;
 
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.StatusTable;
@@ -31,7 +32,7 @@ final class BatchRun<Q extends Message, R, T> {
     private final List<Q> requests;
     private final BiConsumer<Q, RpcAnswer<R>> operation;
     private final BatchResults<R, T> results;
-    private final AnswerRoom.Share room;
+    private final ByteBudget.Share room;
     private final RpcAnswer<T> answer;
     private final CompletableFuture<Boolean> call = new CompletableFuture<>();
     private final SerialTask task = new SerialTask(Runnable::run, this::work);
@@ -52,7 +53,7 @@ final class BatchRun<Q extends Message, R, T> {
             List<Q> requests,
             BiConsumer<Q, RpcAnswer<R>> operation,
             BatchResults<R, T> results,
-            AnswerRoom.Share room,
+            ByteBudget.Share room,
             RpcAnswer<T> answer) {
         this.requests = requests;
         this.operation = operation;

@@ -1,11 +1,13 @@
 package io.dotkv.replication.grpc;
 
 import com.google.rpc.Code;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.replication.v1.Failure;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.replication.grpc.codec.StatusTable;
+import io.dotkv.wire.PossibleAge;
 import io.dotkv.wire.SerialTask;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -34,7 +36,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private final Clock clock;
     private final ReplicationGrpcSettings settings;
     private final ServerCallStreamObserver<PipelineResponse> out;
-    private final AnswerRoom room;
+    private final ByteBudget room;
     private final Queue<PipelineResponse> answers = new ConcurrentLinkedQueue<>();
     private final Set<Slot<?>> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -48,7 +50,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             ReplicationGrpcService service,
             Clock clock,
             ReplicationGrpcSettings settings,
-            AnswerRoom room,
+            ByteBudget room,
             ServerCallStreamObserver<PipelineResponse> out) {
         this.service = service;
         this.clock = clock;
@@ -123,7 +125,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
         int written = 0;
         while (!over && out.isReady()) {
             // The transport has sent what it was handed before, all but a little.
-            room.give(handedBytes);
+            room.release(handedBytes);
             handedBytes = 0;
             PipelineResponse next = answers.poll();
             if (next == null) {
@@ -148,10 +150,10 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     }
 
     private void forget() {
-        room.give(handedBytes);
+        room.release(handedBytes);
         handedBytes = 0;
         for (PipelineResponse unsent = answers.poll(); unsent != null; unsent = answers.poll()) {
-            room.give(unsent.getSerializedSize());
+            room.release(unsent.getSerializedSize());
         }
     }
 
@@ -195,7 +197,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             PipelineResponse.Builder builder = PipelineResponse.newBuilder().setId(id);
             arm.accept(builder, response);
             PipelineResponse whole = builder.build();
-            if (room.take(whole.getSerializedSize())) {
+            if (room.tryTakeAnswer(whole.getSerializedSize())) {
                 answer(whole);
             } else {
                 failed(StatusTable.tooManyAnswers());
@@ -212,7 +214,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
                             .setMessage(status.getMessage())
                             .addAllDetails(status.getDetailsList()))
                     .build();
-            var _ = room.take(failure.getSerializedSize());
+            var _ = room.tryTakeAnswer(failure.getSerializedSize());
             answer(failure);
         }
     }

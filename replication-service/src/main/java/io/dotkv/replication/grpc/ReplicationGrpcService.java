@@ -3,6 +3,7 @@ package io.dotkv.replication.grpc;
 import static io.dotkv.replication.grpc.RpcAnswer.unary;
 import static io.dotkv.replication.grpc.Rpcs.serve;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.CombineSetsResponse;
@@ -62,7 +63,9 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
     private final Clock clock;
     private final ReplicationRequestCodec codec;
     private final ReplicationGrpcSettings settings;
-    private final AnswerRoom room;
+
+    /** For the answers of all pipelines and batches that clients have not received yet. */
+    private final ByteBudget room;
 
     /** A service; {@code requestIds} makes ids for writes whose client gave none. */
     public ReplicationGrpcService(
@@ -77,7 +80,7 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
         this.codec = new ReplicationRequestCodec(
                 settings.maxValueBytes(), settings.isSloppy(), requestIds, clock::wallMillis);
         this.settings = settings;
-        this.room = new AnswerRoom(settings.maxWaitingAnswerBytes());
+        this.room = new ByteBudget(settings.maxWaitingAnswerBytes());
     }
 
     @Override

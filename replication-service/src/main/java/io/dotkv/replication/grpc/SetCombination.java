@@ -2,6 +2,7 @@ package io.dotkv.replication.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.rpc.Status;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.CombineSetsResponse;
 import io.dotkv.proto.replication.v1.Content;
@@ -24,7 +25,7 @@ final class SetCombination implements BatchResults<ReadResponse, CombineSetsResp
 
     private final CombineSetsRequest request;
     private final int maxBytes;
-    private final AnswerRoom.Share room;
+    private final ByteBudget.Share room;
     private final Map<ByteString, Occurrences> elements = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private long inputBytes;
 
@@ -35,7 +36,7 @@ final class SetCombination implements BatchResults<ReadResponse, CombineSetsResp
         }
     }
 
-    SetCombination(CombineSetsRequest request, int maxBytes, AnswerRoom.Share room) {
+    SetCombination(CombineSetsRequest request, int maxBytes, ByteBudget.Share room) {
         this.request = request;
         this.maxBytes = maxBytes;
         this.room = room;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.rpc.Status;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.PutManyResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
@@ -20,7 +21,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 class BatchRunTest {
-    private final AnswerRoom room = new AnswerRoom(1 << 20);
+    private final ByteBudget room = new ByteBudget(1 << 20);
     private final List<CompletableFuture<PutResponse>> started = new ArrayList<>();
     private final List<CompletionStage<?>> calls = new ArrayList<>();
     private final List<PutManyResponse> answers = new ArrayList<>();
@@ -36,7 +37,7 @@ class BatchRunTest {
         assertThat(answers.getFirst().getResultsList())
                 .extracting(result -> result.getPut().getContext())
                 .containsExactly("c0", "c1", "c2");
-        assertThat(room.take(2 << 20)).as("all room was given back").isTrue();
+        assertThat(room.tryTakeAnswer(2 << 20)).as("all room was given back").isTrue();
     }
 
     @Test
@@ -52,7 +53,7 @@ class BatchRunTest {
                 .filteredOn(CompletableFuture::isCancelled)
                 .hasSize(128);
         assertThat(answers).isEmpty();
-        assertThat(room.take(2 << 20)).as("all room was given back").isTrue();
+        assertThat(room.tryTakeAnswer(2 << 20)).as("all room was given back").isTrue();
     }
 
     @Test

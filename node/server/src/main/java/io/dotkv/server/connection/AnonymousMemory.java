@@ -1,5 +1,6 @@
 package io.dotkv.server.connection;
 
+import io.dotkv.kernel.ByteBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,28 +14,29 @@ import java.util.Objects;
  * <p>Threading: any thread.
  */
 final class AnonymousMemory {
-    private final long maxBytes;
     private final Map<OpenConnection, Long> held = new HashMap<>();
     private final Map<OpenConnection, Long> closing = new HashMap<>();
-    private long bytes;
-    private long closingBytes;
+    private final ByteBudget ofOpen;
+    private final ByteBudget ofAll;
 
     AnonymousMemory(long maxBytes) {
-        this.maxBytes = maxBytes;
+        this.ofOpen = new ByteBudget(maxBytes);
+        this.ofAll = new ByteBudget(2 * maxBytes);
     }
 
     /**
      * Whether no further buffer may be kept. A closed connection frees its buffers only after its event loop has read
      * from all others, and those can be thousands.
      */
-    synchronized boolean isFull() {
-        return bytes + closingBytes > 2 * maxBytes;
+    boolean isFull() {
+        return ofAll.isExceeded();
     }
 
     synchronized void add(OpenConnection connection, long more) {
         held.merge(connection, more, Long::sum);
-        bytes += more;
-        if (bytes <= maxBytes) {
+        ofOpen.add(more);
+        ofAll.add(more);
+        if (!ofOpen.isExceeded()) {
             return;
         }
         List<OpenConnection> largestFirst = held.entrySet().stream()
@@ -42,19 +44,20 @@ final class AnonymousMemory {
                 .map(Map.Entry::getKey)
                 .toList();
         // A quarter is freed, so that not every read has to sort.
-        for (int next = 0; next < largestFirst.size() && bytes > maxBytes - maxBytes / 4; next++) {
+        long keptBytes = ofOpen.maxBytes() - ofOpen.maxBytes() / 4;
+        for (int next = 0; next < largestFirst.size() && ofOpen.heldBytes() > keptBytes; next++) {
             OpenConnection largest = largestFirst.get(next);
             long its = Objects.requireNonNull(held.remove(largest));
-            bytes -= its;
+            ofOpen.release(its);
             closing.merge(largest, its, Long::sum);
-            closingBytes += its;
             largest.abort();
         }
     }
 
     /** The connection has authenticated or is closed. */
     synchronized void release(OpenConnection connection) {
-        bytes -= Objects.requireNonNullElse(held.remove(connection), 0L);
-        closingBytes -= Objects.requireNonNullElse(closing.remove(connection), 0L);
+        long open = Objects.requireNonNullElse(held.remove(connection), 0L);
+        ofOpen.release(open);
+        ofAll.release(open + Objects.requireNonNullElse(closing.remove(connection), 0L));
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.server.connection;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.dotkv.server.limits.MemoryPlan;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -40,12 +41,6 @@ public final class Connections {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /**
-     * For each MiB of network memory, which is an eighth of all. A connection takes 8 kB of the heap, and 20 kB in all
-     * with TLS, so they take a fifth of either.
-     */
-    private static final int PER_NETWORK_MIB = 80;
-
     private final int bound;
     private final LongSupplier nanoTime;
     private final Set<OpenConnection> open = ConcurrentHashMap.newKeySet();
@@ -66,8 +61,8 @@ public final class Connections {
     }
 
     /** The most connections that a node has the files and the memory for. */
-    public static int bound(FileLimits files, long networkBytes) {
-        return (int) Math.min(files.connections(), (networkBytes * PER_NETWORK_MIB) >> 20);
+    public static int bound(FileLimits files, MemoryPlan memory) {
+        return (int) Math.min(files.connections(), memory.connections());
     }
 
     /** Takes a connection, unless there are too many. */

@@ -1,8 +1,8 @@
 package io.dotkv.server.connection;
 
 import com.google.protobuf.MessageLite;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -60,7 +60,7 @@ public final class UnreadStreams implements ServerInterceptor {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            if (lastBytes > StreamBudget.SMALL_BYTES && !isReady()) {
+            if (lastBytes > ByteBudget.SMALL_BYTES && !isReady()) {
                 Scheduler.Cancellable patience = scheduler.schedule(this::abort, PATIENCE_NANOS);
                 context.addListener(done -> patience.cancel(), Runnable::run);
             }

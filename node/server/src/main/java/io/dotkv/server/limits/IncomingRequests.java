@@ -1,10 +1,10 @@
 package io.dotkv.server.limits;
 
+import io.dotkv.kernel.ByteBudget;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +18,10 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
     private static final Context.Key<Incoming> OF_CALL = Context.key("dotkv-incoming");
     private static final int SMALL_BYTES = 64 << 10;
 
-    private final long maxBytes;
-    private final AtomicLong bytes = new AtomicLong();
+    private final ByteBudget bytes;
 
     public IncomingRequests(long maxBytes) {
-        this.maxBytes = maxBytes;
+        this.bytes = new ByteBudget(maxBytes);
     }
 
     @Override
@@ -59,7 +58,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
 
     /** What has come in of the next message of one call. The transport's thread, but for the end. */
     private final class Incoming extends ServerStreamTracer {
-        private final AtomicLong ofCall = new AtomicLong();
+        private final ByteBudget.Share ofCall = bytes.new Share();
         private volatile @Nullable Runnable refusal;
         private LongConsumer listener = _ -> {};
 
@@ -70,11 +69,12 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
 
         @Override
         public void inboundWireSize(long more) {
-            long own = ofCall.addAndGet(more);
-            long all = bytes.addAndGet(more);
+            ofCall.add(more);
+            long own = ofCall.heldBytes();
+            long all = bytes.heldBytes();
             listener.accept(more);
             Runnable refuse = refusal;
-            if (refuse != null && all > maxBytes && own > SMALL_BYTES && own < all) {
+            if (refuse != null && all > bytes.maxBytes() && own > SMALL_BYTES && own < all) {
                 refusal = null;
                 refuse.run();
             }
@@ -82,16 +82,12 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
 
         @Override
         public void inboundMessageRead(int number, long wireBytes, long messageBytes) {
-            forget();
+            ofCall.release();
         }
 
         @Override
         public void streamClosed(Status status) {
-            forget();
-        }
-
-        private void forget() {
-            bytes.addAndGet(-ofCall.getAndSet(0));
+            ofCall.release();
         }
     }
 }

@@ -1,12 +1,14 @@
 package io.dotkv.server.limits;
 
-import io.dotkv.cli.format.UsageException;
 import java.util.Locale;
 import java.util.Optional;
 
 /**
  * How a node divides the memory that it may use, in bytes. What is not named is a reserve: for the blocks that scans
  * and compactions hold at a moment, and for what the allocators of the process do not give back at once.
+ *
+ * <p>Every limit on waiting data is a share that is decided here. Those of the heap are together well below the whole,
+ * since what one holds the next one holds as well.
  *
  * @param limit all of it
  * @param heap Java's heap, which the start script sets to three eighths; requests, rows and answers in flight share it
@@ -25,6 +27,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     private static final long MAX_MEMTABLES = 256L << 20;
     private static final long MAX_NETWORK = 1L << 30;
     private static final long BASE_HEAP = 152L << 20;
+    private static final int CONNECTIONS_PER_NETWORK_MIB = 80;
 
     /**
      * A value passes through so many copies at the worst: of several replicas, as a message, as a row, joined and
@@ -42,7 +45,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
      * @param available what the machine or the container has
      * @param heap what Java was given
      * @param maxValueBytes the largest value
-     * @throws UsageException when the node could not keep within the limit
+     * @throws IllegalArgumentException when the node could not keep within the limit
      */
     public static MemoryPlan of(Wishes wishes, long usual, long available, long heap, int maxValueBytes) {
         // Whoever gave Java a larger heap than is usual, and said nothing else, means a larger node.
@@ -58,7 +61,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
             limit = Math.min(available, parts + parts / 7);
         }
         if (parts > limit) {
-            throw new UsageException(String.format(
+            throw new IllegalArgumentException(String.format(
                     Locale.ROOT,
                     "the parts do not fit into %d MiB: heap %d, block cache %d, memtables %d, network %d and the Java machine %d"
                             + " MiB; give the node more with --memory-mib, or make a part smaller",
@@ -76,7 +79,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         long leastHeap = BASE_HEAP + (long) COPIES_OF_VALUE * maxValueBytes;
         // Java does not count a survivor space, which is a thirty-sixth.
         if (heap + heap / 32 < leastHeap) {
-            throw new UsageException(String.format(
+            throw new IllegalArgumentException(String.format(
                     Locale.ROOT,
                     "a node of %d MiB has a heap of %d MiB, and with values of up to %d bytes it needs %d MiB: give it"
                             + " --memory-mib %d or more",
@@ -97,6 +100,66 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     /** A share of the heap. */
     public long ofHeap(int divisor) {
         return heap / divisor;
+    }
+
+    /** Of the heap: keys and values of the requests that the node coordinates. */
+    public long requestBytes() {
+        return heap / 5;
+    }
+
+    /** Of the heap: the same for scans. */
+    public long scanBytes() {
+        return requestBytes() / 2;
+    }
+
+    /** Of the heap: the unanswered calls to one storage. */
+    public long replicaCallBytes() {
+        return heap / 10;
+    }
+
+    /** Of the heap: the queues of all shards of the storage. */
+    public long shardQueueBytes() {
+        return heap / 10;
+    }
+
+    /** Of the heap: answers of pipelines and batches that wait for their clients. */
+    public long waitingAnswerBytes() {
+        return heap / 20;
+    }
+
+    /** Of the heap: calls and replies of one stream to a storage. */
+    public long exchangeBytes() {
+        return heap / 32;
+    }
+
+    /** Of the network: requests that have arrived in part. */
+    public long incomingBytes() {
+        return network / 3;
+    }
+
+    /** Of the network: answers to single calls that have not gone out. */
+    public long unsentAnswerBytes() {
+        return network / 4;
+    }
+
+    /** Of the network: the same for watches and backups. */
+    public long unsentStreamBytes() {
+        return network / 4;
+    }
+
+    /** Of the network: buffers of connections that have not authenticated. */
+    public long anonymousBytes() {
+        return network / 8;
+    }
+
+    /** Of the network: the calls of one user who has no limit of its own. */
+    public long userBytes() {
+        return network / 8;
+    }
+
+    /** How many connections fit. Each takes 8 kB of the heap, and 20 kB in all with TLS: a fifth of either. */
+    public long connections() {
+        return (network * CONNECTIONS_PER_NETWORK_MIB) >> 20;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.dotkv.server.pause;
 
-import io.dotkv.replication.grpc.PossibleAge;
+import io.dotkv.wire.PossibleAge;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;

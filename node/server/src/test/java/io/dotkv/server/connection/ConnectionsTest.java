@@ -2,6 +2,7 @@ package io.dotkv.server.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.server.limits.MemoryPlan;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -199,7 +200,8 @@ class ConnectionsTest {
     @ParameterizedTest
     @CsvSource({"1048576, 512, 5120", "1048576, 1024, 10240", "1048576, 4096, 20000", "1024, 1024, 640"})
     void theBoundFitsTheFilesAndTheMemory(long files, long memoryMib, int bound) {
-        assertThat(Connections.bound(new FileLimits(files), (memoryMib << 20) / 8))
+        assertThat(Connections.bound(
+                        new FileLimits(files), new MemoryPlan(memoryMib << 20, 0, 0, 0, (memoryMib << 20) / 8)))
                 .isEqualTo(bound);
     }
 

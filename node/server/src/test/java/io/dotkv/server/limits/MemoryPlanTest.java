@@ -3,7 +3,6 @@ package io.dotkv.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.server.limits.MemoryPlan.Wishes;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -35,10 +34,10 @@ final class MemoryPlanTest {
     @Test
     void withLessANodeIsRefusedWithWhatItNeeds() {
         assertThatThrownBy(() -> of(300, 112, VALUE))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("give it --memory-mib 512 or more");
         assertThatThrownBy(() -> of(1024, 384, 16 << 20))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--memory-mib " + MemoryPlan.leastMib(16 << 20));
     }
 

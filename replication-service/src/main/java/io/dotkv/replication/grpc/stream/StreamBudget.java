@@ -1,5 +1,6 @@
 package io.dotkv.replication.grpc.stream;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.feed.AnswerSpace;
@@ -26,15 +27,13 @@ import org.slf4j.LoggerFactory;
  * <p>Any thread.
  */
 public final class StreamBudget {
-    /** Answers up to this size are not counted. */
-    public static final int SMALL_BYTES = 16 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamBudget.class);
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final long maxBytes;
+    private final ByteBudget unsent;
     private final Clock clock;
     private final Scheduler scheduler;
 
@@ -42,14 +41,13 @@ public final class StreamBudget {
     private final SequencedSet<Share> holding = new LinkedHashSet<>();
 
     private final Map<Share, Wish> waiting = new LinkedHashMap<>();
-    private long heldBytes;
     private long warnedNanos;
     private boolean isReviewDue;
 
     private record Wish(long bytes, CompletableFuture<Boolean> answer) {}
 
     public StreamBudget(long maxBytes, Clock clock, Scheduler scheduler) {
-        this.maxBytes = maxBytes;
+        this.unsent = new ByteBudget(maxBytes);
         this.clock = clock;
         this.scheduler = scheduler;
         this.warnedNanos = clock.monotonicNanos() - WARNING_NANOS;
@@ -57,7 +55,7 @@ public final class StreamBudget {
 
     /** The bytes of large answers that have not gone out. */
     public synchronized long heldBytes() {
-        return heldBytes;
+        return unsent.heldBytes();
     }
 
     Scheduler scheduler() {
@@ -75,7 +73,7 @@ public final class StreamBudget {
         public CompletableFuture<Boolean> reserve(long wanted) {
             Wish wish = new Wish(wanted, new CompletableFuture<>());
             synchronized (StreamBudget.this) {
-                if (isClosed || wanted <= Math.max(bytes, SMALL_BYTES)) {
+                if (isClosed || wanted <= Math.max(bytes, ByteBudget.SMALL_BYTES)) {
                     return CompletableFuture.completedFuture(!isClosed);
                 }
                 giveBack();
@@ -107,7 +105,7 @@ public final class StreamBudget {
 
         private boolean giveBack() {
             synchronized (StreamBudget.this) {
-                heldBytes -= bytes;
+                unsent.release(bytes);
                 bytes = 0;
                 return holding.remove(this);
             }
@@ -131,11 +129,11 @@ public final class StreamBudget {
             Share share = next.getKey();
             Wish wish = next.getValue();
             long limit = limitOf(share);
-            boolean isGranted = heldBytes < limit;
+            boolean isGranted = unsent.heldBytes() < limit;
             if (isGranted) {
                 share.bytes = wish.bytes;
                 share.grantedNanos = nowNanos;
-                heldBytes += wish.bytes;
+                unsent.add(wish.bytes);
                 holding.add(share);
             } else if (stuckBytes >= limit) {
                 warn(nowNanos);
@@ -154,6 +152,7 @@ public final class StreamBudget {
 
     private long limitOf(Share share) {
         boolean isNew = !holding.isEmpty() && share.openedNanos - holding.getFirst().grantedNanos > 0;
+        long maxBytes = unsent.maxBytes();
         return isNew ? maxBytes : maxBytes - maxBytes / 4;
     }
 
@@ -171,7 +170,7 @@ public final class StreamBudget {
                     "Watches and backups with large answers are ended: the clients of {} streams have not read {} MiB. "
                             + "Find these clients, or raise --memory-mib.",
                     holding.size(),
-                    heldBytes >> 20);
+                    unsent.heldBytes() >> 20);
         }
     }
 }

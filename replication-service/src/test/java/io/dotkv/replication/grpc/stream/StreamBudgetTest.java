@@ -2,6 +2,7 @@ package io.dotkv.replication.grpc.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ class StreamBudgetTest {
     void largeAnswersWaitTheirTurnAndSmallOnesPass() {
         List<CompletableFuture<Boolean>> answers = allReserve();
         assertThat(answers).extracting(each -> each.getNow(false)).containsExactly(true, true, true, false, false);
-        assertThat(budget.new Share().reserve(StreamBudget.SMALL_BYTES)).isCompletedWithValue(true);
+        assertThat(budget.new Share().reserve(ByteBudget.SMALL_BYTES)).isCompletedWithValue(true);
 
         streams.getFirst().release();
 

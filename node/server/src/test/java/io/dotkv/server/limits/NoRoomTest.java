@@ -6,11 +6,11 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class UnsentAnswersTest {
+class NoRoomTest {
     @ParameterizedTest
     @CsvSource({"PutMany,ABORTED", "DeleteMany,ABORTED", "GetMany,RESOURCE_EXHAUSTED"})
     void aDroppedAnswerDoesNotClaimThatWritesWereNotApplied(String rpc, String code) {
-        assertThat(UnsentAnswers.refusal(ReplicationServiceGrpc.SERVICE_NAME + "/" + rpc))
+        assertThat(NoRoom.forAnswerOf(ReplicationServiceGrpc.SERVICE_NAME + "/" + rpc))
                 .hasMessageStartingWith(code);
     }
 }

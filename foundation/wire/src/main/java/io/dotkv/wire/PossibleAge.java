@@ -1,4 +1,4 @@
-package io.dotkv.replication.grpc;
+package io.dotkv.wire;
 
 import io.grpc.Context;
 
@@ -9,7 +9,7 @@ public final class PossibleAge {
 
     private PossibleAge() {}
 
-    static long nanos() {
+    public static long nanos() {
         Long age = NANOS.get();
         return age == null ? 0 : age;
     }
