@@ -15,8 +15,8 @@ import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.WhoAmIRequest;
 import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
-import io.dotkv.server.connection.PlainHttp;
 import io.dotkv.server.connection.TurnedAway;
+import io.dotkv.server.http.HealthRoute;
 import io.dotkv.tls.TlsFiles;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -86,7 +86,7 @@ final class GuardedNode implements AutoCloseable {
                 .addLast(new ConnectionGate(
                         new Connections(1000, 1000, System::nanoTime),
                         new TurnedAway(turnedAway::add, _ -> {}),
-                        new PlainHttp(() -> true),
+                        new HealthRoute(() -> true).responder(),
                         security.certificates().map(own -> own::server),
                         64 << 20));
         return channel;

@@ -60,12 +60,13 @@ final class Node {
         this.log = log;
         NodeSecurity security = NodeSecurity.open(
                 settings.security(), settings.data(), settings.memory().userBytes());
+        this.ports = new Ports(
+                Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
         this.metrics = new NodeMetrics(
                 settings.metrics(),
                 settings.name().name(),
+                ports.loops(),
                 security.certificates().map(own -> own::http));
-        this.ports = new Ports(
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
         metrics.observe(security);
         metrics.observe(log);
         this.layers = new Layers(settings, ports, metrics, this::fail);

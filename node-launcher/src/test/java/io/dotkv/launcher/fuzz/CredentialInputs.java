@@ -19,8 +19,8 @@ import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.security.policy.AccessPolicy;
 import io.dotkv.security.policy.PolicyChanges;
-import io.dotkv.server.connection.PlainHttp;
 import io.dotkv.server.connection.TurnedAway;
+import io.dotkv.server.http.HealthRoute;
 import io.dotkv.tls.CertificateName;
 import io.dotkv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
@@ -106,7 +106,7 @@ final class CredentialInputs {
                 "server.connection.FirstBytes",
                 object("server.connection.OpenConnection", channel, time),
                 Optional.empty(),
-                new PlainHttp(() -> true),
+                new HealthRoute(() -> true).responder(),
                 new TurnedAway(_ -> {}, _ -> {})));
         List<ByteBuf> pieces = new ArrayList<>();
         for (int at = 0; at < Math.min(sent.length, FuzzTarget.MAX_INPUT_BYTES) && channel.isOpen(); at += pieceBytes) {

@@ -67,7 +67,10 @@ class DataFolderTest {
             DataFolder.prepare(settings);
             ports = new Ports(1, settings.wireCompression(), NodeSecurity.none());
             layers = new Layers(
-                    settings, ports, new NodeMetrics(settings.metrics(), "n", Optional.empty()), failure -> {});
+                    settings,
+                    ports,
+                    new NodeMetrics(settings.metrics(), "n", ports.loops(), Optional.empty()),
+                    failure -> {});
             try {
                 layers.build();
             } catch (IOException | EngineException e) {

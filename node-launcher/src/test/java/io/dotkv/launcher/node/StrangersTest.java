@@ -113,6 +113,24 @@ class StrangersTest {
         assertThat(http("GET", "/health").statusCode()).isEqualTo(503);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"GET /health\n", "GET /health HTTP/1.0\n\n", "GET /health HTTP/1.1\r\nnot a header\r\n\r\n"})
+    void aProbeThatIsWrittenByHandIsAnswered(String request) throws Exception {
+        assertThat(answerTo(bytes(request)))
+                .asString()
+                .startsWith("HTTP/1.1 503 ")
+                .endsWith("\r\n\r\nNOT_SERVING\n");
+    }
+
+    @Test
+    void theAnswerToHeadHasNoBody() throws Exception {
+        assertThat(answerTo(bytes("HEAD /health HTTP/1.1\r\n\r\n")))
+                .asString()
+                .containsIgnoringCase("content-length: 12")
+                .endsWith("\r\n\r\n");
+    }
+
     @Test
     void anythingElseIsClosedWithoutAnAnswerAndGrpcGoesOn() throws Exception {
         assertThat(answerTo(new byte[] {0x16, 3, 1, 0, (byte) 200, 1})).isEmpty();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.launcher.Run;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.connection.HttpPort;
+import io.dotkv.server.http.HttpResponder;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.TlsFiles;
 import io.dotkv.wire.HostPort;
@@ -18,10 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,13 +36,20 @@ class MetricsServerTest {
     private static final String SCRAPE = "GET /metrics HTTP/1.1\r\n\r\n";
     private static final Duration LONG = Duration.ofHours(1);
 
-    private static MetricsServer server(int port, Optional<Supplier<SslContext>> tls, Duration lifetime)
-            throws IOException {
-        return new MetricsServer(
-                new HostPort("127.0.0.1", port), tls, lifetime, () -> "a 1\n".getBytes(StandardCharsets.UTF_8));
+    @AutoClose
+    private final EventLoops loops = new EventLoops(1);
+
+    private HttpPort server(Optional<Supplier<SslContext>> tls, Duration lifetime) throws IOException {
+        return server(tls, lifetime, () -> "a 1\n".getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Socket connect(MetricsServer server) throws IOException {
+    private HttpPort server(Optional<Supplier<SslContext>> tls, Duration lifetime, Supplier<byte[]> text)
+            throws IOException {
+        return loops.listen(
+                new HostPort("127.0.0.1", 0).socketAddress(), tls, new MetricsRoute(text).responder(lifetime));
+    }
+
+    private static Socket connect(HttpPort server) throws IOException {
         return new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port());
     }
 
@@ -52,7 +64,7 @@ class MetricsServerTest {
 
     @Test
     void aConnectionGetsOneAnswerAndOnlyAScrapeGetsMetrics() throws IOException {
-        try (MetricsServer server = server(0, Optional.empty(), LONG)) {
+        try (HttpPort server = server(Optional.empty(), LONG)) {
             assertThat(answer(connect(server), SCRAPE + SCRAPE))
                     .containsOnlyOnce("200 OK")
                     .endsWith("a 1\n");
@@ -66,8 +78,8 @@ class MetricsServerTest {
     @Test
     void idleConnectionsMakeRoomForAScrape() throws IOException {
         List<Socket> idle = new ArrayList<>();
-        try (MetricsServer server = server(0, Optional.empty(), LONG)) {
-            while (idle.size() < MetricsServer.MAX_CONNECTIONS) {
+        try (HttpPort server = server(Optional.empty(), LONG)) {
+            while (idle.size() < HttpResponder.MAX_CONNECTIONS) {
                 idle.add(connect(server));
             }
 
@@ -81,17 +93,39 @@ class MetricsServerTest {
     }
 
     @Test
+    void aSlowCollectionHoldsUpNoEventLoopAndReachesAClientThatHasEndedItsSide() throws IOException {
+        CompletableFuture<byte[]> text = new CompletableFuture<>();
+        try (HttpPort server = server(Optional.empty(), LONG, text::join);
+                Socket waiting = connect(server)) {
+            waiting.setSoTimeout(30_000);
+            waiting.getOutputStream().write(SCRAPE.getBytes(StandardCharsets.UTF_8));
+            waiting.shutdownOutput();
+
+            assertThat(answer(connect(server), "GET / HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 404");
+            text.complete("a 1\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(waiting.getInputStream())
+                    .asString(StandardCharsets.UTF_8)
+                    .endsWith("a 1\n");
+        }
+    }
+
+    @Test
     void aSilentConnectionIsClosed() throws IOException {
-        try (MetricsServer server = server(0, Optional.empty(), Duration.ofMillis(50))) {
+        try (HttpPort server = server(Optional.empty(), Duration.ofMillis(50))) {
             assertThat(answer(connect(server), "")).isEmpty();
         }
     }
 
     @Test
     void aPortInUseIsExplained() throws IOException {
-        try (MetricsServer first = server(0, Optional.empty(), LONG)) {
-            assertThatThrownBy(() -> server(first.port(), Optional.empty(), LONG))
-                    .hasMessageContainingAll("127.0.0.1:" + first.port(), "--metrics");
+        try (HttpPort first = server(Optional.empty(), LONG)) {
+            assertThatThrownBy(() -> new MetricsExporters(
+                            Optional.of(new HostPort("127.0.0.1", first.port())),
+                            Optional.empty(),
+                            "n1",
+                            loops,
+                            Optional.empty()))
+                    .hasMessageContainingAll("127.0.0.1:" + first.port() + ": Address", "--metrics");
         }
     }
 
@@ -101,7 +135,7 @@ class MetricsServerTest {
         run("cert", "create-node", "n1", "--ca=" + folder + "/ca", "--host=localhost", "--out=" + folder + "/n1");
         NodeCertificates own = new NodeCertificates(folder.resolve("n1"), _ -> false);
         SSLContext tls = trusting(TlsFiles.read(folder.resolve("n1")));
-        try (MetricsServer server = server(0, Optional.of(own::http), LONG)) {
+        try (HttpPort server = server(Optional.of(own::http), LONG)) {
             assertThat(answer(tls.getSocketFactory().createSocket("127.0.0.1", server.port()), SCRAPE))
                     .endsWith("a 1\n");
             assertThat(answer(connect(server), SCRAPE)).doesNotContain("HTTP");

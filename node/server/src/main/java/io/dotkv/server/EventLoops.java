@@ -1,6 +1,10 @@
 package io.dotkv.server;
 
+import io.dotkv.server.connection.HttpPort;
+import io.dotkv.server.http.HttpResponder;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -12,8 +16,13 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The event-loop threads for all network connections. They use epoll if it is available. Handlers run on them and never
@@ -43,6 +52,13 @@ public final class EventLoops implements AutoCloseable {
 
     ServerChannel newServerChannel() {
         return epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    }
+
+    /** Opens a port for HTTP/1 on these threads. */
+    public HttpPort listen(InetSocketAddress address, Optional<Supplier<SslContext>> tls, HttpResponder http)
+            throws IOException {
+        ChannelFactory<ServerChannel> sockets = this::newServerChannel;
+        return new HttpPort(address, new ServerBootstrap().group(workers).channelFactory(sockets), tls, http);
     }
 
     @Override

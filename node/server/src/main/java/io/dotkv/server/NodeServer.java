@@ -11,9 +11,9 @@ import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.FileLimits;
 import io.dotkv.server.connection.PeerCalls;
-import io.dotkv.server.connection.PlainHttp;
 import io.dotkv.server.connection.ReflectingClients;
 import io.dotkv.server.connection.TurnedAway;
+import io.dotkv.server.http.HealthRoute;
 import io.dotkv.server.limits.IncomingRequests;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.server.pause.Heartbeat;
@@ -150,7 +150,7 @@ public final class NodeServer {
                 .addLast(new ConnectionGate(
                         connections,
                         new TurnedAway(LOG::warn, inAMinute),
-                        new PlainHttp(() -> serving),
+                        new HealthRoute(() -> serving).responder(),
                         tls,
                         anonymousBytes));
         return channel;

@@ -1,5 +1,6 @@
 package io.dotkv.server.connection;
 
+import io.dotkv.server.http.HttpResponder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,27 +21,27 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final Optional<Supplier<SslContext>> tls;
     private final Connections connections;
     private final TurnedAway turnedAway;
-    private final PlainHttp plainHttp;
+    private final HttpResponder http;
 
     /**
      * A gate to a port.
      *
      * @param turnedAway counts those that are refused
-     * @param plainHttp answers those that speak HTTP/1
+     * @param http answers those that speak HTTP/1
      * @param tls the newest certificates, if the node has any
      * @param anonymousBytes of the buffers of all connections that have not authenticated
      */
     public ConnectionGate(
             Connections connections,
             TurnedAway turnedAway,
-            PlainHttp plainHttp,
+            HttpResponder http,
             Optional<Supplier<SslContext>> tls,
             long anonymousBytes) {
         this.memory = new AnonymousMemory(anonymousBytes);
         this.tls = tls;
         this.connections = connections;
         this.turnedAway = turnedAway;
-        this.plainHttp = plainHttp;
+        this.http = http;
     }
 
     @Override
@@ -59,7 +60,7 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         } else {
             connection.trust();
         }
-        channel.pipeline().addLast(new FirstBytes(connection, tls, plainHttp, turnedAway));
+        channel.pipeline().addLast(new FirstBytes(connection, tls, http, turnedAway));
         context.fireChannelRead(accepted);
     }
 

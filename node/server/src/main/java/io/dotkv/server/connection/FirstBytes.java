@@ -1,12 +1,15 @@
 package io.dotkv.server.connection;
 
 import io.dotkv.server.connection.TurnedAway.Reason;
+import io.dotkv.server.http.HttpResponder;
 import io.dotkv.tls.TlsFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -29,14 +32,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the protocol of a connection by its first bytes. A TLS handshake is answered, and then the decrypted bytes
- * decide. The preface of HTTP/2 goes on to the server; HTTP/1 gets an answer in its own words; everything else is
+ * decide. The preface of HTTP/2 goes on to the server; HTTP/1 goes to the responder; everything else is
  * closed. Until that is known, what the server writes is held back, and it sees nothing of strangers.
  *
  * <p>Threading: the loop of the connection.
  */
 final class FirstBytes extends ChannelDuplexHandler {
     private static final long PATIENCE_SECONDS = 10;
-    private static final long LAST_WORDS_SECONDS = 1;
     private static final int MAX_REQUEST_LINE_BYTES = 2048;
     private static final int TLS_HANDSHAKE = 0x16;
     private static final Set<Http2Error> BROKEN = EnumSet.of(
@@ -48,7 +50,7 @@ final class FirstBytes extends ChannelDuplexHandler {
 
     private final OpenConnection connection;
     private final Optional<Supplier<SslContext>> tls;
-    private final PlainHttp plainHttp;
+    private final HttpResponder http;
     private final TurnedAway turnedAway;
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     private final Queue<Object> held = new ArrayDeque<>();
@@ -60,10 +62,10 @@ final class FirstBytes extends ChannelDuplexHandler {
     private record Encryption(SslContext context, SslHandler handler) {}
 
     FirstBytes(
-            OpenConnection connection, Optional<Supplier<SslContext>> tls, PlainHttp plainHttp, TurnedAway turnedAway) {
+            OpenConnection connection, Optional<Supplier<SslContext>> tls, HttpResponder http, TurnedAway turnedAway) {
         this.connection = connection;
         this.tls = tls;
-        this.plainHttp = plainHttp;
+        this.http = http;
         this.turnedAway = turnedAway;
     }
 
@@ -157,17 +159,22 @@ final class FirstBytes extends ChannelDuplexHandler {
         turnedAway.count(reason, context.channel().remoteAddress());
     }
 
-    /** The answer, and a moment for the client to take it: closing at once, with bytes unread, would take it away. */
+    /** The handlers of HTTP go before this one, which goes on to keep the server silent. */
     private void answer(ChannelHandlerContext context, String requestLine) {
         decided = true;
         stopWaiting();
-        PlainHttp.Answer answer = plainHttp.to(requestLine);
-        if (answer.refused()) {
-            count(Reason.HTTP_1, context);
+        ChannelHandler entry = new ChannelInboundHandlerAdapter();
+        context.pipeline().addBefore(context.name(), null, entry);
+        http.admit(context.channel(), connection::abort, () -> count(Reason.HTTP_1, context))
+                .forEach(handler -> context.pipeline().addBefore(context.name(), null, handler));
+        ByteBuf first = seen;
+        seen = Unpooled.EMPTY_BUFFER;
+        if (!requestLine.contains(" HTTP/")) {
+            // Without a version, no headers follow.
+            first.release();
+            first = Unpooled.copiedBuffer(requestLine + " HTTP/1.0\r\n\r\n", StandardCharsets.US_ASCII);
         }
-        var _ = context.writeAndFlush(Unpooled.copiedBuffer(answer.text(), StandardCharsets.UTF_8))
-                .addListener(_ -> patience =
-                        context.executor().schedule(() -> close(context), LAST_WORDS_SECONDS, TimeUnit.SECONDS));
+        context.pipeline().context(entry).fireChannelRead(first);
     }
 
     private void turnAway(ChannelHandlerContext context, Reason reason) {

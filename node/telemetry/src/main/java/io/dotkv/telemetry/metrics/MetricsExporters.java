@@ -1,6 +1,9 @@
 package io.dotkv.telemetry.metrics;
 
 import com.google.common.base.Suppliers;
+import io.dotkv.server.EventLoops;
+import io.dotkv.server.connection.HttpPort;
+import io.dotkv.server.http.HttpResponder;
 import io.dotkv.telemetry.otlp.OtlpTarget;
 import io.dotkv.wire.HostPort;
 import io.netty.handler.ssl.SslContext;
@@ -30,14 +33,13 @@ import org.slf4j.LoggerFactory;
 final class MetricsExporters {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsExporters.class);
     private static final Duration OTLP_INTERVAL = Duration.ofSeconds(15);
-    private static final Duration CONNECTION_LIFETIME = Duration.ofSeconds(10);
     private static final long LAST_EXPORT_MILLIS = 3_000;
 
     /** Frequent scrapes get the same text, so that they cannot keep the layers busy. */
     private static final Duration REUSE = Duration.ofMillis(500);
 
     private final SdkMeterProvider provider;
-    private @Nullable MetricsServer server;
+    private @Nullable HttpPort server;
 
     /** The export over OTLP. */
     record Push(OtlpTarget receiver, Optional<Duration> interval, Supplier<String> clusterId) {
@@ -48,7 +50,12 @@ final class MetricsExporters {
         }
     }
 
-    MetricsExporters(Optional<HostPort> listen, Optional<Push> push, String node, Optional<Supplier<SslContext>> tls)
+    MetricsExporters(
+            Optional<HostPort> listen,
+            Optional<Push> push,
+            String node,
+            EventLoops loops,
+            Optional<Supplier<SslContext>> tls)
             throws IOException {
         SdkMeterProviderBuilder builder = SdkMeterProvider.builder()
                 .setExemplarFilter(ExemplarFilter.alwaysOff())
@@ -66,8 +73,13 @@ final class MetricsExporters {
                     .setOtelScopeLabelsEnabled(false)
                     .build();
             builder.registerMetricReader(reader);
-            server = new MetricsServer(
-                    address, tls, CONNECTION_LIFETIME, Suppliers.memoizeWithExpiration(() -> text(reader), REUSE));
+            MetricsRoute route = new MetricsRoute(Suppliers.memoizeWithExpiration(() -> text(reader), REUSE));
+            try {
+                server = loops.listen(address.socketAddress(), tls, route.responder(HttpResponder.LIFETIME));
+            } catch (IOException e) {
+                throw new IOException("cannot serve metrics on " + address + ": " + e.getMessage()
+                        + ". Choose another address with --metrics");
+            }
             LOG.info(
                     "node {} has metrics at {}://{}/metrics",
                     node,

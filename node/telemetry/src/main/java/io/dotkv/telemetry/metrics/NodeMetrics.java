@@ -11,6 +11,7 @@ import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.EventLoops;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.telemetry.live.LogQueue;
@@ -47,14 +48,15 @@ public final class NodeMetrics implements AutoCloseable {
      * @param tls with it, the port for Prometheus serves HTTPS; it is asked for each connection
      * @throws IOException when that port cannot be opened
      */
-    public NodeMetrics(MetricsSettings settings, String node, Optional<Supplier<SslContext>> tls) throws IOException {
+    public NodeMetrics(MetricsSettings settings, String node, EventLoops loops, Optional<Supplier<SslContext>> tls)
+            throws IOException {
         OtelVariables variables = OtelVariables.ofProcess();
         Optional<MetricsExporters.Push> push = variables
                 .target(OtelVariables.Signal.METRICS, settings.otlp())
                 .map(receiver ->
                         new MetricsExporters.Push(receiver, variables.metricInterval(), () -> clusterId.get()));
         exporters = settings.listen().isPresent() || push.isPresent()
-                ? new MetricsExporters(settings.listen(), push, node, tls)
+                ? new MetricsExporters(settings.listen(), push, node, loops, tls)
                 : null;
         metrics = new Metrics((exporters == null ? MeterProvider.noop() : exporters.provider()).get("io.dotkv"));
         if (exporters != null) {
