@@ -41,19 +41,11 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>cli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
       <artifactId>server</artifactId>
     </dependency>
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -41,15 +41,19 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>cli</artifactId>
+      <artifactId>tls</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>server</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>security</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -8,6 +8,7 @@ import io.dotkv.client.Channels;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;
 import io.dotkv.launcher.Run;
+import io.dotkv.launcher.node.SecurityOptions;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
@@ -18,6 +19,7 @@ import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.dotkv.tls.TlsFiles;
+import io.dotkv.wire.HostPort;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.Server;
@@ -65,7 +67,8 @@ final class GuardedNode implements AutoCloseable {
     GuardedNode(Path folder, String options, BindableService... services) throws IOException {
         this.folder = folder;
         security = NodeSecurity.open(
-                CommandLine.populateCommand(new SecurityOptions(), words("--certs ~/n1 " + options)),
+                CommandLine.populateCommand(new SecurityOptions(), words("--certs ~/n1 " + options))
+                        .settings("n1", new HostPort("127.0.0.1", 0)),
                 folder.resolve("data"),
                 64 << 20);
         security.follow(cluster);

@@ -6,14 +6,11 @@ import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.HostPortConverter;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ScrubSettings;
-import io.dotkv.security.SecurityOptions;
 import io.dotkv.server.WireCompression;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.rocksdb.RocksSettings;
-import io.dotkv.telemetry.live.LiveOptions;
-import io.dotkv.telemetry.metrics.MetricsOptions;
 import io.dotkv.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -244,12 +241,12 @@ public final class NodeCommand implements Callable<Integer> {
                         Duration.ofMillis(defaultDeadlineMillis),
                         Duration.ofMillis(maxDeadlineMillis),
                         sloppy),
-                live.choice(),
+                live.settings(),
                 wireCompression,
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
                 metrics.settings(running.contains(Service.REPLICATION)),
                 memory.plan(maxValueBytes),
-                security.checkedFor(nodeName().name(), listen),
+                security.settings(nodeName().name(), listen),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
     }
 

@@ -4,14 +4,14 @@ import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
-import io.dotkv.security.SecurityOptions;
+import io.dotkv.security.SecuritySettings;
 import io.dotkv.server.WireCompression;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.storage.api.feed.Retention;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.rocksdb.RocksSettings;
-import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.metrics.MetricsSettings;
 import io.dotkv.wire.HostPort;
@@ -59,12 +59,12 @@ record NodeSettings(
         LayoutChoice layout,
         StorageChoice storage,
         RequestLimits requests,
-        LiveOptions.Choice live,
+        InitialSettings live,
         WireCompression wireCompression,
         ScrubSettings scrub,
         MetricsSettings metrics,
         MemoryPlan memory,
-        SecurityOptions security,
+        SecuritySettings security,
         OptionalLong parentPid) {
     private static final int MIN_KEY_BYTES = 8 << 20;
     private static final int BESIDE_LARGEST_VALUE = 4 << 20;

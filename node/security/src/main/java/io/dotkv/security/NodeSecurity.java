@@ -22,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -39,7 +38,7 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
     private static final int CONNECTIONS_PER_ADDRESS = 1000;
 
-    private final SecurityOptions options;
+    private final SecuritySettings settings;
     private final AccessTable table;
     private final PolicyRegister register = new PolicyRegister();
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
@@ -49,33 +48,42 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     private Optional<AccessControl> control = Optional.empty();
     private volatile boolean isOpen = true;
 
-    private NodeSecurity(SecurityOptions options) {
-        this.options = options;
-        table = new AccessTable(options.health.level, options.reflection.level);
+    private NodeSecurity(SecuritySettings settings) {
+        this.settings = settings;
+        table = new AccessTable(settings.health().level, settings.reflection().level);
     }
 
-    /** That of a node on loopback without options. */
+    /** That of a node on loopback without settings. */
     public static NodeSecurity none() {
-        return new NodeSecurity(new SecurityOptions());
+        return new NodeSecurity(new SecuritySettings(
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                SecuritySettings.Audience.ANYONE,
+                SecuritySettings.Audience.USERS,
+                Optional.empty(),
+                java.util.List.of(),
+                Optional.empty()));
     }
 
     /**
-     * Reads the files that the options name.
+     * Reads the files that the settings name.
      *
      * @param userBytes how many bytes a user may have in flight by default
      */
-    public static NodeSecurity open(SecurityOptions options, Path data, long userBytes) throws IOException {
-        NodeSecurity security = new NodeSecurity(options);
-        if (options.certs != null) {
-            security.protect(options.certs, data, userBytes);
-        } else if (!options.isInsecure && Files.exists(markIn(data))) {
+    public static NodeSecurity open(SecuritySettings settings, Path data, long userBytes) throws IOException {
+        NodeSecurity security = new NodeSecurity(settings);
+        if (settings.certs().isPresent()) {
+            security.protect(settings.certs().get(), data, userBytes);
+        } else if (!settings.isInsecure() && Files.exists(markIn(data))) {
             throw new IOException("security is enabled in its cluster, so it needs --certs");
         }
         if (security.protection() == Protection.INSECURE) {
             LOG.warn(
                     "INSECURE: everybody who reaches this node can read, change and delete all data, and can act as a node. Traffic can be read on the network. See docs/security.md.");
         }
-        if (options.jwtNamesAnyUser()) {
+        if (settings.jwtNamesAnyUser()) {
             LOG.warn(
                     "The subject of a JWT can name any user, also an admin. Keep the users of the issuer apart with --jwt-user-prefix. See docs/security.md.");
         }
@@ -91,22 +99,26 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register);
         NodeCertificates own = new NodeCertificates(folder, revoked::refuses);
         String cluster = own.name().cluster();
-        Optional<JwtVerifier> jwt = options.jwtKeys == null
+        Optional<JwtVerifier> jwt = settings.jwt().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new JwtVerifier(
-                        options.jwtKeys, options.jwtIssuer, Objects.requireNonNullElse(options.jwtAudience, cluster)));
-        authority =
-                options.authority == null ? Optional.empty() : Optional.of(new CertificateAuthority(options.authority));
-        AuditTrail audit = new AuditTrail(
-                Objects.requireNonNullElse(options.auditFolder, data.resolve("audit")), options.auditedPrefixes);
+                : Optional.of(verifier(settings.jwt().get(), cluster));
+        authority = settings.authority().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new CertificateAuthority(settings.authority().get()));
+        AuditTrail audit =
+                new AuditTrail(settings.auditFolder().orElse(data.resolve("audit")), settings.auditedPrefixes());
         AccessControl checks = new AccessControl(
                 table,
                 new Authenticator(
-                        cluster, register, jwt, Objects.requireNonNullElse(options.jwtUserPrefix, ""), revoked),
+                        cluster,
+                        register,
+                        jwt,
+                        settings.jwt().flatMap(SecuritySettings.Jwt::userPrefix).orElse(""),
+                        revoked),
                 audit,
                 () -> isOpen,
                 userBytes);
-        isOpen = options.isInsecure && Files.notExists(markIn(data));
+        isOpen = settings.isInsecure() && Files.notExists(markIn(data));
         certificates = Optional.of(own);
         control = Optional.of(checks);
         everySecond(() -> closeIfEnabled(markIn(data)));
@@ -115,6 +127,10 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         everySecond(revoked::save);
         everySecond(own::reload);
         jwt.ifPresent(verifier -> everySecond(verifier::reload));
+    }
+
+    private static JwtVerifier verifier(SecuritySettings.Jwt jwt, String cluster) throws IOException {
+        return new JwtVerifier(jwt.keys(), jwt.issuer(), jwt.audience().orElse(cluster));
     }
 
     private void everySecond(Runnable task) {
@@ -181,7 +197,7 @@ public final class NodeSecurity implements Guard, AutoCloseable {
 
     @Override
     public BindableService service() {
-        return new SecurityGrpcService(register, certificates, authority, this::protection, options.jwtNamesAnyUser());
+        return new SecurityGrpcService(register, certificates, authority, this::protection, settings.jwtNamesAnyUser());
     }
 
     @Override
@@ -190,13 +206,13 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     }
 
     public Protection protection() {
-        return !isOpen ? Protection.ENFORCED : options.isInsecure ? Protection.INSECURE : Protection.LOOPBACK;
+        return !isOpen ? Protection.ENFORCED : settings.isInsecure() ? Protection.INSECURE : Protection.LOOPBACK;
     }
 
     @Override
     public int connectionsPerAddress() {
-        return Objects.requireNonNullElse(
-                options.connectionsPerAddress, certificates.isPresent() ? CONNECTIONS_PER_ADDRESS : Integer.MAX_VALUE);
+        return settings.connectionsPerAddress()
+                .orElse(certificates.isPresent() ? CONNECTIONS_PER_ADDRESS : Integer.MAX_VALUE);
     }
 
     /** How many calls were denied since the start. */

@@ -5,7 +5,8 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import io.dotkv.cli.format.Json;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -19,6 +20,7 @@ public enum LogFormat {
     TEXT,
     JSON;
 
+    private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -44,7 +46,11 @@ public enum LogFormat {
         if (event.getKeyValuePairs() != null) {
             event.getKeyValuePairs().stream()
                     .filter(pair -> pair.value != null && !"".equals(pair.value))
-                    .forEach(pair -> fields.put(pair.key, pair.value));
+                    .forEach(pair -> fields.put(
+                            pair.key,
+                            pair.value instanceof Number || pair.value instanceof Boolean
+                                    ? pair.value
+                                    : pair.value.toString()));
         }
         return switch (this) {
             case TEXT -> text(node, event, fields);
@@ -65,7 +71,7 @@ public enum LogFormat {
         fields.forEach((name, value) -> line.append(' ')
                 .append(name)
                 .append('=')
-                .append(value.toString().matches("[\\w./:-]+") ? value : Json.of(value)));
+                .append(value.toString().matches("[\\w./:-]+") ? value : GSON.toJson(value)));
         return line + "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy());
     }
 
@@ -73,14 +79,14 @@ public enum LogFormat {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("time", TIME.format(event.getInstant()));
         line.put("node", node);
-        line.put("level", event.getLevel());
+        line.put("level", event.getLevel().toString());
         line.put("logger", event.getLoggerName());
         line.put("message", String.valueOf(event.getFormattedMessage()));
         fields.forEach(line::putIfAbsent);
         if (event.getThrowableProxy() != null) {
             line.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
         }
-        return Json.of(line) + "\n";
+        return GSON.toJson(line) + "\n";
     }
 
     @Override

@@ -11,8 +11,8 @@ public final class ReplicationLimits {
 
     /** Registers the limits of admission and of the background scrub. */
     public static void register(
-            LiveSettings live, LocalReplication layer, LiveOptions.Choice initial, ScrubSettings scrub) {
-        int most = LiveOptions.Choice.MAX_COUNT;
+            LiveSettings live, LocalReplication layer, InitialSettings initial, ScrubSettings scrub) {
+        int most = InitialSettings.MAX_COUNT;
         live.number(
                 "max-requests", "Requests coordinated at once.", initial.maxRequests(), 1, most, layer::limitRequests);
         live.number("max-scans", "Scans coordinated at once.", initial.maxScans(), 1, most, layer::limitScans);

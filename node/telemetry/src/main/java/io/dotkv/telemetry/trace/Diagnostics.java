@@ -2,7 +2,7 @@ package io.dotkv.telemetry.trace;
 
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.trace.Tracer;
-import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.LogLevels;
 import io.dotkv.telemetry.otlp.OtelVariables;
@@ -27,17 +27,17 @@ public final class Diagnostics implements AutoCloseable {
      */
     public Diagnostics(
             String node,
-            LiveOptions.Choice options,
+            InitialSettings settings,
             Clock clock,
             Function<String, Optional<Channel>> storages,
             Supplier<String> clusterId) {
         RecentSpans recent = new RecentSpans(node);
-        live.add("log-level", "Levels of the log.", options.logs().levels(), LogLevels::new, LogLevels::apply);
+        live.add("log-level", "Levels of the log.", settings.logs().levels(), LogLevels::new, LogLevels::apply);
         Optional<SpanExporter> export = OtelVariables.ofProcess()
-                .target(OtelVariables.Signal.TRACES, options.traces().otlp())
+                .target(OtelVariables.Signal.TRACES, settings.traces().otlp())
                 .map(receiver -> new OtlpSpanExporter(receiver, clusterId));
-        tracer = new NodeTracer(node, options.traces(), recent, live, clock, export);
-        interceptor = new RequestInterceptor(tracer, new SlowRequestLog(options.logs(), live, clock));
+        tracer = new NodeTracer(node, settings.traces(), recent, live, clock, export);
+        interceptor = new RequestInterceptor(tracer, new SlowRequestLog(settings.logs(), live, clock));
         service = new NodeGrpcService(node, live, recent, storages);
     }
 

@@ -4,7 +4,7 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.kernel.trace.Tracer;
-import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
@@ -45,7 +45,7 @@ final class NodeTracer implements Tracer, AutoCloseable {
 
     NodeTracer(
             String node,
-            LiveOptions.Traces options,
+            InitialSettings.Traces settings,
             RecentSpans recent,
             LiveSettings live,
             Clock clock,
@@ -60,14 +60,14 @@ final class NodeTracer implements Tracer, AutoCloseable {
         provider = builder.build();
         sdk = provider.get("io.dotkv");
         LongSupplier perSecond = live.number(
-                "traces-per-second", "Maximum of new traces.", options.perSecond(), 0, LiveOptions.Choice.MAX_COUNT);
+                "traces-per-second", "Maximum of new traces.", settings.perSecond(), 0, InitialSettings.MAX_COUNT);
         requested = new SamplingQuota(perSecond, clock);
         drawn = new SamplingQuota(perSecond, clock);
         live.add(
                 "trace-ratio",
                 "Share of requests that are traced.",
-                options.ratio(),
-                LiveOptions::ratio,
+                settings.ratio(),
+                InitialSettings.Traces::parseRatio,
                 share -> ratio = share.doubleValue());
     }
 

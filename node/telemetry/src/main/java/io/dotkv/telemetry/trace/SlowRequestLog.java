@@ -1,7 +1,7 @@
 package io.dotkv.telemetry.trace;
 
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -21,21 +21,21 @@ final class SlowRequestLog {
     private final SamplingQuota quota;
     private final AtomicLong skipped = new AtomicLong();
 
-    SlowRequestLog(LiveOptions.Logs options, LiveSettings live, Clock clock) {
+    SlowRequestLog(InitialSettings.Logs settings, LiveSettings live, Clock clock) {
         this.clock = clock;
         thresholdMillis = live.number(
                 "slow-request-ms",
                 "Duration from which a request is logged.",
-                options.slowMillis(),
+                settings.slowMillis(),
                 0,
                 Integer.MAX_VALUE);
         quota = new SamplingQuota(
                 live.number(
                         "slow-logs-per-second",
                         "Maximum of logged slow requests.",
-                        options.slowPerSecond(),
+                        settings.slowPerSecond(),
                         0,
-                        LiveOptions.Choice.MAX_COUNT),
+                        InitialSettings.MAX_COUNT),
                 clock);
     }
 

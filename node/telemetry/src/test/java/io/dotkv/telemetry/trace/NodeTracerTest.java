@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
-import io.dotkv.telemetry.live.LiveOptions;
+import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.LogFormat;
 import io.dotkv.telemetry.live.LogLevels;
@@ -26,7 +26,12 @@ class NodeTracerTest {
 
     @AutoClose
     private final NodeTracer tracer = new NodeTracer(
-            "n1", new LiveOptions.Traces(Optional.empty(), BigDecimal.ZERO, 10), recent, live, time, Optional.empty());
+            "n1",
+            new InitialSettings.Traces(Optional.empty(), BigDecimal.ZERO, 10),
+            recent,
+            live,
+            time,
+            Optional.empty());
 
     private long sampledOf10000(TraceContext context) {
         return IntStream.range(0, 10_000)
@@ -73,7 +78,7 @@ class NodeTracerTest {
     @Test
     void onlyTheFirstSlowRequestOfASecondIsLogged() {
         SlowRequestLog log =
-                new SlowRequestLog(new LiveOptions.Logs(LogFormat.TEXT, new LogLevels("info"), 100, 1), live, time);
+                new SlowRequestLog(new InitialSettings.Logs(LogFormat.TEXT, new LogLevels("info"), 100, 1), live, time);
         long startNanos = log.nowNanos();
         time.runFor(99_000_000);
         assertThat(log.lineFor(startNanos)).isNull();

@@ -1,9 +1,13 @@
-package io.dotkv.telemetry.live;
+package io.dotkv.launcher.node;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import io.dotkv.cli.format.UsageException;
-import java.math.BigDecimal;
+import io.dotkv.telemetry.live.InitialSettings;
+import io.dotkv.telemetry.live.InitialSettings.Logs;
+import io.dotkv.telemetry.live.InitialSettings.Traces;
+import io.dotkv.telemetry.live.LogFormat;
+import io.dotkv.telemetry.live.LogLevels;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for the log, for tracing and for admission. Most are the initial values of {@link LiveSettings}. */
-public final class LiveOptions {
+/** The options for the log, for tracing and for admission. Most can be changed while the node runs. */
+final class LiveOptions {
     @Option(
             names = "--max-requests",
             paramLabel = "COUNT",
@@ -70,39 +74,19 @@ public final class LiveOptions {
                     + "Default: ${DEFAULT-VALUE}.")
     private int tracesPerSecond = 100;
 
-    /** The checked options. */
-    public record Choice(int maxRequests, int maxScans, Logs logs, Traces traces) {
-        /** The upper bound of all counts. */
-        public static final int MAX_COUNT = 100_000;
-    }
-
-    /** What is logged, and how. */
-    public record Logs(LogFormat format, LogLevels levels, int slowMillis, int slowPerSecond) {}
-
-    /** What is traced, and where spans are sent. */
-    public record Traces(Optional<URI> otlp, BigDecimal ratio, int perSecond) {}
-
-    /** The options, or a usage error. */
-    public Choice choice() {
+    /** The settings that the options make, or a usage error. */
+    InitialSettings settings() {
         refuse(slowMillis < 0, "--slow-request-ms takes 0 or more");
         LogLevels levels = logLevel == null ? LogLevels.configured() : parsed("--log-level", logLevel, LogLevels::new);
         String share = Objects.requireNonNullElse(ratio, otlp == null ? "0" : "0.001");
-        return new Choice(
+        return new InitialSettings(
                 count("--max-requests", maxRequests, 1),
                 count("--max-scans", maxScans, 1),
                 new Logs(logFormat, levels, slowMillis, count("--slow-logs-per-second", slowPerSecond, 0)),
                 new Traces(
                         Optional.ofNullable(otlp).map(LiveOptions::collector),
-                        parsed("--trace-ratio", share, LiveOptions::ratio),
+                        parsed("--trace-ratio", share, Traces::parseRatio),
                         count("--traces-per-second", tracesPerSecond, 0)));
-    }
-
-    /** Reads a decimal number from 0 to 1. */
-    public static BigDecimal ratio(String text) {
-        if (!text.matches("0(\\.\\d{1,6})?|1(\\.0{1,6})?")) {
-            throw new IllegalArgumentException("takes 0 to 1 with up to six decimals, such as 0.01");
-        }
-        return new BigDecimal(text);
     }
 
     private static URI collector(String text) {
@@ -118,7 +102,9 @@ public final class LiveOptions {
     }
 
     private static int count(String option, int value, int min) {
-        refuse(value < min || value > Choice.MAX_COUNT, option + " takes " + min + " to " + Choice.MAX_COUNT);
+        refuse(
+                value < min || value > InitialSettings.MAX_COUNT,
+                option + " takes " + min + " to " + InitialSettings.MAX_COUNT);
         return value;
     }
 

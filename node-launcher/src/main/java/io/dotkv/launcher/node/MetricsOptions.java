@@ -1,7 +1,8 @@
-package io.dotkv.telemetry.metrics;
+package io.dotkv.launcher.node;
 
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.HostPortConverter;
+import io.dotkv.telemetry.metrics.MetricsSettings;
 import io.dotkv.wire.HostPort;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of a node for metrics and the canary. */
-public final class MetricsOptions {
+final class MetricsOptions {
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
@@ -31,7 +32,7 @@ public final class MetricsOptions {
     private boolean canary;
 
     /** The settings that the options make, or a usage error. */
-    public MetricsSettings settings(boolean runsReplication) {
+    MetricsSettings settings(boolean runsReplication) {
         UsageException.refuse(
                 canary && !runsReplication, "--canary is for the process that runs the replication layer");
         return new MetricsSettings(

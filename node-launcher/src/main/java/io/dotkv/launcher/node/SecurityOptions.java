@@ -1,8 +1,10 @@
-package io.dotkv.security;
+package io.dotkv.launcher.node;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import io.dotkv.cli.format.UsageException;
+import io.dotkv.security.SecuritySettings;
+import io.dotkv.security.SecuritySettings.Audience;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.wire.HostPort;
 import java.io.IOException;
@@ -10,117 +12,86 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of a node for TLS, authentication, the audit log and connections. */
 public final class SecurityOptions {
-    /** Who may call a standard service. */
-    enum Audience {
-        ANYONE(AccessLevel.ANYONE),
-        USERS(AccessLevel.USER),
-        OPERATORS(AccessLevel.OPERATE);
-
-        final AccessLevel level;
-
-        Audience(AccessLevel level) {
-            this.level = level;
-        }
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
     @Option(
             names = "--certs",
             paramLabel = "FOLDER",
             description =
                     "Require TLS and credentials. The folder has ca.crt, tls.crt and tls.key, which are reloaded when they change. See dotkv cert.")
-    @Nullable
-    Path certs;
+    private @Nullable Path certs;
 
     @Option(
             names = "--insecure",
             description =
                     "Let everybody who reaches the port do everything, without TLS. Together with --certs: until dotkv security enable.")
-    boolean isInsecure;
+    private boolean isInsecure;
 
     @Option(
             names = "--ca",
             paramLabel = "FOLDER",
             description = "Issue certificates for join tokens, with the key of the authority in this folder.")
-    @Nullable
-    Path authority;
+    private @Nullable Path authority;
 
     @Option(
             names = "--jwt-keys",
             paramLabel = "FILE",
             description = "Accept JWTs that a key of this JSON Web Key Set has signed. It is reloaded when it changes.")
-    @Nullable
-    Path jwtKeys;
+    private @Nullable Path jwtKeys;
 
     @Option(names = "--jwt-issuer", paramLabel = "TEXT", description = "The claim iss that a JWT must have.")
-    String jwtIssuer = "";
+    private String jwtIssuer = "";
 
     @Option(
             names = "--jwt-audience",
             paramLabel = "TEXT",
             description = "The claim aud that a JWT must have. Default: the cluster in the certificate.")
-    @Nullable
-    String jwtAudience;
+    private @Nullable String jwtAudience;
 
     @Option(
             names = "--jwt-user-prefix",
             paramLabel = "TEXT",
             description =
                     "The user of a JWT is this text and its subject, such as oidc:alice. Without one, the issuer can name any user, also an admin.")
-    @Nullable
-    String jwtUserPrefix;
+    private @Nullable String jwtUserPrefix;
 
     @Option(
             names = "--health-for",
             paramLabel = "WHOM",
             description = "Who may call the gRPC health service: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    Audience health = Audience.ANYONE;
+    private Audience health = Audience.ANYONE;
 
     @Option(
             names = "--reflection-for",
             paramLabel = "WHOM",
             description = "Who may call gRPC reflection: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    Audience reflection = Audience.USERS;
+    private Audience reflection = Audience.USERS;
 
     @Option(
             names = "--audit-log",
             paramLabel = "FOLDER",
             description = "Folder of the audit log. Default: audit in the data folder.")
-    @Nullable
-    Path auditFolder;
+    private @Nullable Path auditFolder;
 
     @Option(
             names = "--audit-writes",
             paramLabel = "PREFIX",
             description = "Record who writes the keys with this prefix. May be repeated.")
-    List<String> auditedPrefixes = new ArrayList<>();
+    private List<String> auditedPrefixes = new ArrayList<>();
 
     @Option(
             names = "--max-connections-per-address",
             paramLabel = "COUNT",
             description =
                     "Maximum number of connections from one IP address. Default: 1000 with --certs, else no limit.")
-    @Nullable
-    Integer connectionsPerAddress;
-
-    /** Whether nobody has chosen how the subjects of JWTs are kept apart from other users. */
-    boolean jwtNamesAnyUser() {
-        return jwtKeys != null && jwtUserPrefix == null;
-    }
+    private @Nullable Integer connectionsPerAddress;
 
     /** The name of the node in its certificate. */
-    public Optional<String> nodeName() {
+    Optional<String> nodeName() {
         try {
             return certs == null
                     ? Optional.empty()
@@ -130,8 +101,8 @@ public final class SecurityOptions {
         }
     }
 
-    /** These options, or a usage error if they do not fit a node. */
-    public SecurityOptions checkedFor(String node, HostPort listen) {
+    /** The settings that the options make, or a usage error if they do not fit a node. */
+    public SecuritySettings settings(String node, HostPort listen) {
         InetAddress address = listen.socketAddress().getAddress();
         refuse(
                 certs == null && !isInsecure && address != null && !address.isLoopbackAddress(),
@@ -153,6 +124,17 @@ public final class SecurityOptions {
                 .ifPresent(name -> refuse(
                         !name.equals(node),
                         "this is node " + node + ", and the certificate in " + certs + " is that of node " + name));
-        return this;
+        return new SecuritySettings(
+                Optional.ofNullable(certs),
+                isInsecure,
+                Optional.ofNullable(authority),
+                Optional.ofNullable(jwtKeys)
+                        .map(keys -> new SecuritySettings.Jwt(
+                                keys, jwtIssuer, Optional.ofNullable(jwtAudience), Optional.ofNullable(jwtUserPrefix))),
+                health,
+                reflection,
+                Optional.ofNullable(auditFolder),
+                List.copyOf(auditedPrefixes),
+                Optional.ofNullable(connectionsPerAddress));
     }
 }
