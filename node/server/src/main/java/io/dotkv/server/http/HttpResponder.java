@@ -139,8 +139,12 @@ public final class HttpResponder {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            LOG.debug("An HTTP request of {} failed.", context.channel().remoteAddress(), cause); close(context); }
+            LOG.debug("An HTTP request of {} failed.", context.channel().remoteAddress(), cause);
+            close(context);
+        }
 
-private static void close(ChannelHandlerContext context) { var _ = context.close(); }
+        private static void close(ChannelHandlerContext context) {
+            var _ = context.close();
+        }
     }
 }
