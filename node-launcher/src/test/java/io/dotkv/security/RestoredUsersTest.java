@@ -4,7 +4,7 @@ import static io.dotkv.security.GuardedNode.whoAmI;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.backup.files.BackupStore;
+import io.dotkv.cli.backup.BackupStore;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.BeginRestoreRequest;

@@ -3,8 +3,8 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.transfer.files.ClusterScan;
-import io.dotkv.cli.transfer.files.DumpEntry;
+import io.dotkv.cli.transfer.ClusterScan;
+import io.dotkv.cli.transfer.DumpEntry;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Client;

@@ -5,7 +5,6 @@ import static io.dotkv.cli.format.UsageException.refuse;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.dotkv.cli.child.Program;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.client.Endpoint;
@@ -67,10 +66,6 @@ public final class DemoCommand extends ConsoleCommand {
             paramLabel = "PORT",
             description = "Port for the metrics of the first node; the others use the next ports. Default: off.")
     private int metricsPort;
-
-    public DemoCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -2,7 +2,6 @@ package io.dotkv.launcher.node;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -66,10 +65,6 @@ public final class ClusterRecoverCommand extends ConsoleCommand {
 
     @Option(names = "--yes", description = "Apply the change; without it, a dry run.")
     private boolean yes;
-
-    public ClusterRecoverCommand(Console console) {
-        super(console);
-    }
 
     /** Lists the partitions that may lack writes afterwards. */
     private void tellOfLoss(ClusterState state) {

@@ -2,7 +2,6 @@ package io.dotkv.launcher.node;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.UsageException;
@@ -57,10 +56,6 @@ public final class HealthCommand extends ConsoleCommand {
 
     @Mixin
     private CredentialOptions credentials = new CredentialOptions();
-
-    public HealthCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() {

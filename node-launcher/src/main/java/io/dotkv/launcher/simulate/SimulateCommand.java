@@ -4,7 +4,6 @@ import static io.dotkv.cli.format.UsageException.refuse;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.output.Interruption;
@@ -69,10 +68,6 @@ public final class SimulateCommand extends ConsoleCommand {
             names = "--trace",
             description = "Also print every event of fresh seeds; with --seed events are always printed.")
     private boolean trace;
-
-    public SimulateCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() {

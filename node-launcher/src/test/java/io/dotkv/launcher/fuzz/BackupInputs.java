@@ -9,12 +9,13 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.protobuf.util.JsonFormat;
-import io.dotkv.cli.backup.files.BackupChain;
-import io.dotkv.cli.backup.files.BackupStore;
+import io.dotkv.cli.backup.BackupChain;
+import io.dotkv.cli.backup.BackupStore;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.RestoreRowsRequest;
+import io.dotkv.replication.backup.grpc.RestorableRows;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -33,7 +34,7 @@ import java.util.zip.GZIPOutputStream;
 /** Targets for backups: chains of manifests with their partition files, rows to restore, and tar archives. */
 final class BackupInputs {
     private static final Method ROWS = method("replication.backup.grpc.BackupCodec", "decode", List.class);
-    private static final Method CHECKSUM = method("cli.backup.files.BackupStore", "checksumOf");
+    private static final Method CHECKSUM = method("cli.backup.BackupStore", "checksumOf");
     private static final int BLOCK_BYTES = 512;
     private static final int TAR_CHECKSUM_AT = 148;
 
@@ -84,11 +85,11 @@ final class BackupInputs {
         Function<String, Optional<ByteSource>> find =
                 name -> Optional.ofNullable(name.endsWith(".gz") ? partition : files.get(name));
         BackupStore store =
-                (BackupStore) object("cli.backup.files.BackupStore", Path.of("backups"), files.keySet().stream(), find);
+                (BackupStore) object("cli.backup.BackupStore", Path.of("backups"), files.keySet().stream(), find);
         BackupChain chain = BackupChain.of(store, 0);
         int partitions = chain.newest().manifest().getPartitionsCount();
         if (partitions > 0) {
-            chain.verify(partitions - 1, _ -> true);
+            chain.verify(partitions - 1, RestorableRows::refusalOf);
         }
     }
 

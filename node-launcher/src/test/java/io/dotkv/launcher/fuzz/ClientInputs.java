@@ -9,14 +9,14 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import static io.dotkv.launcher.fuzz.FuzzSteps.same;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.batch.BatchItem;
+import io.dotkv.cli.keys.BatchItem;
 import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.cli.option.HostPortConverter;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.option.KeyForm;
-import io.dotkv.cli.transfer.files.DumpEntry;
-import io.dotkv.cli.transfer.files.Format;
-import io.dotkv.cli.transfer.files.TextInput;
+import io.dotkv.cli.transfer.DumpEntry;
+import io.dotkv.cli.transfer.Format;
+import io.dotkv.cli.transfer.TextInput;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteWriter;
@@ -39,9 +39,9 @@ import java.util.Optional;
 final class ClientInputs {
     private static final TokenCodec TOKENS = new TokenCodec("0".repeat(32), Bytes.wrap(new byte[32]));
     private static final Method SIGN = method("replication.route.TokenCodec", "finish");
-    private static final Method NEXT_LINE = method("cli.transfer.files.Lines", "next");
-    private static final Method LINE_BYTES = method("cli.transfer.files.Lines$Line", "bytes");
-    private static final Method CHANGES = method("cli.transfer.files.ContentChanges", "of");
+    private static final Method NEXT_LINE = method("cli.transfer.Lines", "next");
+    private static final Method LINE_BYTES = method("cli.transfer.Lines$Line", "bytes");
+    private static final Method CHANGES = method("cli.transfer.ContentChanges", "of");
     private static final int MAX_LINES = 4;
 
     private ClientInputs() {}
@@ -70,7 +70,7 @@ final class ClientInputs {
     static void loadFile(byte[] input) throws Exception {
         try (BufferedInputStream in = TextInput.of(new ByteArrayInputStream(input))) {
             Format format = Format.of(Path.of("-"), in);
-            Object lines = object("cli.transfer.files.Lines", in, FuzzTarget.MAX_INPUT_BYTES / 2);
+            Object lines = object("cli.transfer.Lines", in, FuzzTarget.MAX_INPUT_BYTES / 2);
             for (int count = 0; count < MAX_LINES; count++) {
                 Optional<?> line = (Optional<?>) call(NEXT_LINE, lines);
                 if (line.isEmpty()) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.option.InstantConverter;
-import io.dotkv.cli.transfer.files.BadLine;
-import io.dotkv.cli.transfer.files.Format;
+import io.dotkv.cli.transfer.BadLine;
+import io.dotkv.cli.transfer.Format;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;

@@ -3,10 +3,8 @@ package io.dotkv.bench;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import io.dotkv.cli.child.Program;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.cli.option.EndpointOption;
 import io.dotkv.cli.option.LevelOption;
 import io.dotkv.cli.output.Interruption;
@@ -112,7 +110,6 @@ public final class BenchCommand extends ConsoleCommand {
             names = {"-t", "--timeout"},
             paramLabel = "TIME",
             defaultValue = "5s",
-            converter = DurationConverter.class,
             description = "Timeout of each operation. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(5);
 
@@ -146,10 +143,6 @@ public final class BenchCommand extends ConsoleCommand {
             paramLabel = "FORM",
             description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private BenchReport.Form output = BenchReport.Form.TABLE;
-
-    public BenchCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -1,7 +1,7 @@
 package io.dotkv.bench;
 
-import io.dotkv.cli.transfer.files.LoadSpread;
 import io.dotkv.client.CallFailed;
+import io.dotkv.client.LoadSpread;
 import io.dotkv.client.RetryDecision;
 import io.dotkv.client.Route;
 import io.dotkv.proto.replication.v1.PipelineRequest;

@@ -1,6 +1,5 @@
 package io.dotkv.cli;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import java.util.Locale;
@@ -37,10 +36,6 @@ public final class CompletionCommand extends ConsoleCommand {
 
     @Parameters(index = "0", paramLabel = "SHELL", description = "One of: ${COMPLETION-CANDIDATES}.")
     private Shell shell = Shell.BASH;
-
-    public CompletionCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() {

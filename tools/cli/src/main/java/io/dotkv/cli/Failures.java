@@ -1,6 +1,6 @@
 package io.dotkv.cli;
 
-import io.dotkv.cli.backup.files.BackupException;
+import io.dotkv.cli.backup.BackupException;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.FileErrors;
@@ -39,21 +39,21 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * {@code --output json} also a line of JSON on standard output, {@code {"failure":{…}}}, so that a script reads what it
  * reads after a success.
  */
-public final class Failures implements IExecutionExceptionHandler {
+final class Failures implements IExecutionExceptionHandler {
     private static final String NOT_APPLIED = "NOT_APPLIED";
     private static final String UNKNOWN = "UNKNOWN";
 
     private final Console console;
 
-    public Failures(Console console) {
+    Failures(Console console) {
         this.console = console;
     }
 
     /** The edge at which a wrong command line becomes a sentence, and a hint where to read more. */
-    public static final class OfUsage implements IParameterExceptionHandler {
+    static final class OfUsage implements IParameterExceptionHandler {
         private final Console console;
 
-        public OfUsage(Console console) {
+        OfUsage(Console console) {
             this.console = console;
         }
 
@@ -68,7 +68,7 @@ public final class Failures implements IExecutionExceptionHandler {
         }
 
         /** Refuses arguments; the exit code. */
-        public static int refuse(Console console, String sentence, List<String> arguments) {
+        static int refuse(Console console, String sentence, List<String> arguments) {
             console.say(sentence);
             if (wantJson(arguments)) {
                 console.out().println(json(ExitCode.USAGE, "USAGE", NOT_APPLIED, Optional.empty(), sentence));

@@ -1,6 +1,5 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupStore;
 import io.dotkv.cli.format.Console;
 import java.io.IOException;
 import java.nio.file.Path;

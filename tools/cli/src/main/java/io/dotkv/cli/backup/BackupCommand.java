@@ -1,8 +1,6 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.UsageException;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code dotkv backup}. */
@@ -11,18 +9,15 @@ import picocli.CommandLine.Command;
         description = {
             "Creates, lists and verifies backups of a running cluster.",
             "dotkv restore writes a backup into a cluster."
+        },
+        subcommands = {
+            BackupCreateCommand.class,
+            BackupListCommand.class,
+            BackupShowCommand.class,
+            BackupVerifyCommand.class
         })
 public final class BackupCommand implements Runnable {
     static final String LINE_BAD_BACKUP = "6:refused: the backup is missing or damaged";
-
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new BackupCommand())
-                .addSubcommand(new BackupCreateCommand(console))
-                .addSubcommand(new BackupListCommand(console))
-                .addSubcommand(new BackupShowCommand(console))
-                .addSubcommand(new BackupVerifyCommand(console));
-    }
 
     @Override
     public void run() {

@@ -1,10 +1,5 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupClient;
-import io.dotkv.cli.backup.files.BackupException;
-import io.dotkv.cli.backup.files.BackupStore;
-import io.dotkv.cli.backup.files.BackupWriter;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.FileErrors;
@@ -57,10 +52,6 @@ final class BackupCreateCommand extends ConsoleCommand {
 
     @Mixin
     private TransferOptions transfer = new TransferOptions();
-
-    BackupCreateCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed, IOException {

@@ -1,8 +1,5 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupException;
-import io.dotkv.cli.backup.files.BackupStore;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.option.OutputOption;
@@ -25,10 +22,6 @@ final class BackupListCommand extends ConsoleCommand {
 
     @Mixin
     private OutputOption output = new OutputOption();
-
-    BackupListCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws IOException {

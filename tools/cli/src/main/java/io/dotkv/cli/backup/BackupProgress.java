@@ -1,9 +1,8 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupClient;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ProgressLine;
+import io.dotkv.cli.transfer.ProgressLine;
 import io.dotkv.client.CallFailed;
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,5 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupStore;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -28,10 +26,6 @@ final class BackupShowCommand extends ConsoleCommand {
 
     @Mixin
     private OutputOption output = new OutputOption();
-
-    BackupShowCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws IOException {

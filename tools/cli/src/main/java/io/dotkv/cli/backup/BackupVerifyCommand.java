@@ -1,7 +1,5 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupChain;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.option.OutputOption;
@@ -22,15 +20,17 @@ import picocli.CommandLine.Mixin;
             BackupCommand.LINE_BAD_BACKUP,
             ExitCode.LINE_INTERNAL
         })
-final class BackupVerifyCommand extends ConsoleCommand {
+public final class BackupVerifyCommand extends ConsoleCommand {
+    private final RowVerifier check;
+
     @Mixin
     private BackupArguments selected = new BackupArguments();
 
     @Mixin
     private OutputOption output = new OutputOption();
 
-    BackupVerifyCommand(Console console) {
-        super(console);
+    public BackupVerifyCommand(RowVerifier check) {
+        this.check = check;
     }
 
     @Override
@@ -40,7 +40,7 @@ final class BackupVerifyCommand extends ConsoleCommand {
         try (BackupProgress progress = new BackupProgress(console)) {
             for (int partition = 0; partition < partitions; partition++) {
                 progress.partitions(partition, partitions);
-                progress.rows(chain.verify(partition, _ -> true).rows());
+                progress.rows(chain.verify(partition, check).rows());
             }
         }
         BackupTable.print(console, output.form(), chain.summaries().reversed());

@@ -1,10 +1,5 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupChain;
-import io.dotkv.cli.backup.files.BackupClient;
-import io.dotkv.cli.backup.files.BackupException;
-import io.dotkv.cli.backup.files.BackupRestorer;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -13,7 +8,6 @@ import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.PrefixOption;
-import io.dotkv.cli.security.UserRestore;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.RetryDecision;
@@ -59,6 +53,8 @@ public final class RestoreCommand extends ConsoleCommand {
         }
     }
 
+    private final RowVerifier check;
+
     @Mixin
     private BackupArguments selected = new BackupArguments();
 
@@ -100,8 +96,8 @@ public final class RestoreCommand extends ConsoleCommand {
     @Mixin
     private TransferOptions transfer = new TransferOptions();
 
-    public RestoreCommand(Console console) {
-        super(console);
+    public RestoreCommand(RowVerifier check) {
+        this.check = check;
     }
 
     @Override
@@ -121,7 +117,7 @@ public final class RestoreCommand extends ConsoleCommand {
                 var _ = UserRestore.plan(calls.client(), manifest.getPolicy());
             }
             BackupRestorer restorer = new BackupRestorer(calls, chain, spec(manifest));
-            String clusterId = restorer.begin();
+            String clusterId = restorer.begin(check);
             console.say("restoring backup " + chain.newest().number() + " of " + DisplayText.time(manifest.getStarted())
                     + ".");
             if (!clusterId.equals(manifest.getSource().getClusterId())) {

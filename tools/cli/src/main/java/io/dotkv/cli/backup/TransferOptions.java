@@ -1,9 +1,7 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.backup.files.BackupClient;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.cli.option.DurationConverter;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +19,6 @@ final class TransferOptions {
             names = "--retry-for",
             paramLabel = "TIME",
             defaultValue = "2m",
-            converter = DurationConverter.class,
             description = "How long a failing call is retried. Each attempt has --timeout. Default: ${DEFAULT-VALUE}.")
     private Duration patience = Duration.ofMinutes(2);
 

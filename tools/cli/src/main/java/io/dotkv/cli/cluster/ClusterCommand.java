@@ -1,12 +1,27 @@
 package io.dotkv.cli.cluster;
 
 import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.security.JoinTokenCommand;
 import picocli.CommandLine.Command;
 
 /** {@code dotkv cluster}, the parent of the commands for the cluster. */
 @Command(
         name = "cluster",
-        description = "Shows the cluster, synchronizes its replicas, moves partitions, and removes nodes.")
+        description = "Shows the cluster, synchronizes its replicas, moves partitions, and removes nodes.",
+        subcommands = {
+            ClusterNodesCommand.class,
+            ClusterLayoutCommand.class,
+            ClusterStatusCommand.class,
+            ClusterConvergeCommand.class,
+            ClusterPlanCommand.class,
+            ClusterMovesCommand.class,
+            ClusterRebalanceCommand.class,
+            ClusterReplicasCommand.class,
+            ClusterSetCommand.class,
+            JoinTokenCommand.class,
+            ClusterRemoveCommand.class,
+            ClusterLeaveCommand.class
+        })
 public final class ClusterCommand implements Runnable {
     @Override
     public void run() {

@@ -1,12 +1,10 @@
 package io.dotkv.cli.cluster;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.cli.option.EndpointOption;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.CallFailed;
@@ -45,7 +43,7 @@ import picocli.CommandLine.Option;
             ExitCode.LINE_REFUSED,
             ExitCode.LINE_INTERNAL
         })
-public final class ClusterConvergeCommand extends ConsoleCommand {
+final class ClusterConvergeCommand extends ConsoleCommand {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final Duration CALL = Duration.ofSeconds(5);
 
@@ -56,7 +54,6 @@ public final class ClusterConvergeCommand extends ConsoleCommand {
             names = {"-t", "--timeout"},
             paramLabel = "TIME",
             defaultValue = "60s",
-            converter = DurationConverter.class,
             description = "How long to wait with --wait: 500ms, 5s, 2m. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(60);
 
@@ -65,10 +62,6 @@ public final class ClusterConvergeCommand extends ConsoleCommand {
 
     @Mixin
     private EndpointOption endpoint = new EndpointOption();
-
-    public ClusterConvergeCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -1,6 +1,5 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Mixin;
                 + "partitions move to other nodes.",
         footer = "%n--output raw prints one line per partition: its number, a tab, the nodes that answer reads, "
                 + "separated by commas.")
-public final class ClusterLayoutCommand extends ConsoleCommand {
+final class ClusterLayoutCommand extends ConsoleCommand {
     private static final int SHOWN = 12;
 
     @Mixin
@@ -36,10 +35,6 @@ public final class ClusterLayoutCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterLayoutCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

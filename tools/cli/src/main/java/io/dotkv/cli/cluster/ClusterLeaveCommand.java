@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
                     + "that; \"dotkv cluster status\" shows the progress.",
             "To stop a node temporarily, just stop its process."
         })
-public final class ClusterLeaveCommand extends WriteCommand {
+final class ClusterLeaveCommand extends WriteCommand {
     @Option(
             names = "--force",
             description = {
@@ -45,10 +44,6 @@ public final class ClusterLeaveCommand extends WriteCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterLeaveCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed, InterruptedException {

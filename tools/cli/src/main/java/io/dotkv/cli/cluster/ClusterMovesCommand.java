@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "abort: partitions stay with their previous replicas, and moves are paused."
         },
         footer = "%n--output raw prints the number of partitions that move.")
-public final class ClusterMovesCommand extends WriteCommand {
+final class ClusterMovesCommand extends WriteCommand {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Moves begin some seconds after a change of the nodes; with --layout manual they do not begin by themselves. */
@@ -81,10 +80,6 @@ public final class ClusterMovesCommand extends WriteCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterMovesCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -1,6 +1,5 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -48,7 +47,7 @@ import picocli.CommandLine.Option;
                     + "one member per line."
         },
         exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_UNAVAILABLE, ExitCode.LINE_INTERNAL})
-public final class ClusterNodesCommand extends ConsoleCommand {
+final class ClusterNodesCommand extends ConsoleCommand {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
     @Option(names = "--watch", description = "Keep running and print changes as they happen.")
@@ -59,10 +58,6 @@ public final class ClusterNodesCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterNodesCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -41,7 +40,7 @@ import picocli.CommandLine.Option;
             "6:the change would be refused, is not safe, or concerns an unknown node",
             ExitCode.LINE_INTERNAL
         })
-public final class ClusterPlanCommand extends ConsoleCommand {
+final class ClusterPlanCommand extends ConsoleCommand {
     @Option(names = "--join", paramLabel = "NODE", description = "Plan for a new node, with --zone and --capacity.")
     private @Nullable String join;
 
@@ -80,10 +79,6 @@ public final class ClusterPlanCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterPlanCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -1,6 +1,5 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Option;
             "Starts to move the partitions that \"dotkv cluster plan\" shows.",
             "Nodes do this by themselves some seconds after a change, unless they run with --layout manual."
         })
-public final class ClusterRebalanceCommand extends WriteCommand {
+final class ClusterRebalanceCommand extends WriteCommand {
     @Option(
             names = "--plan",
             paramLabel = "ID",
@@ -39,10 +38,6 @@ public final class ClusterRebalanceCommand extends WriteCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterRebalanceCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "Its data folder can no longer rejoin. A node that only lost its disk need not be removed: restart "
                     + "it under its name with an empty data folder, and it is refilled from the other nodes."
         })
-public final class ClusterRemoveCommand extends WriteCommand {
+final class ClusterRemoveCommand extends WriteCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
 
@@ -44,10 +43,6 @@ public final class ClusterRemoveCommand extends WriteCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterRemoveCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
@@ -24,16 +23,12 @@ import picocli.CommandLine.Parameters;
             "Replicas are then added or removed while requests continue. There are fewer replicas while there are "
                     + "fewer nodes. \"dotkv cluster plan --replicas COUNT\" shows the effect before."
         })
-public final class ClusterReplicasCommand extends WriteCommand {
+final class ClusterReplicasCommand extends WriteCommand {
     @Parameters(index = "0", paramLabel = "COUNT", description = "The number of replicas, 1 to 9.")
     private int replicas;
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterReplicasCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "Changes the zone or capacity of a node while it runs. Partitions move accordingly.",
             "The value stays after a restart, until the node starts with another value of that option than before."
         })
-public final class ClusterSetCommand extends WriteCommand {
+final class ClusterSetCommand extends WriteCommand {
     @Parameters(index = "0", paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
 
@@ -31,10 +30,6 @@ public final class ClusterSetCommand extends WriteCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterSetCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

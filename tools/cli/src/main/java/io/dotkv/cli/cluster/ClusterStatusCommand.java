@@ -2,7 +2,6 @@ package io.dotkv.cli.cluster;
 
 import com.google.common.base.Joiner;
 import io.dotkv.cli.cluster.ClusterStatusJson.ClusterSnapshot;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -56,7 +55,7 @@ import picocli.CommandLine.Option;
             ExitCode.LINE_INTERNAL,
             "10:with --require whole: all partitions have a majority, and some replica is missing, has no vote, or cannot be seen"
         })
-public final class ClusterStatusCommand extends ConsoleCommand {
+final class ClusterStatusCommand extends ConsoleCommand {
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Option(
@@ -77,10 +76,6 @@ public final class ClusterStatusCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public ClusterStatusCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -1,7 +1,4 @@
-/**
- * The commands of {@code dotkv cluster}: nodes, status, layout, converge, plan, rebalance, replicas, leave and remove,
- * with the reports that they print.
- */
+/** The commands of {@code dotkv cluster} and {@code dotkv scrub}, with the reports that they print. */
 @NullMarked
 package io.dotkv.cli.cluster;
 

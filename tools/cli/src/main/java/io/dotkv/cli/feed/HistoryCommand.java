@@ -2,7 +2,6 @@ package io.dotkv.cli.feed;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.DisplayText;
@@ -59,10 +58,6 @@ public final class HistoryCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     private long writes;
-
-    public HistoryCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

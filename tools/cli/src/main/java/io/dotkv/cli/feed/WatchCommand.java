@@ -3,7 +3,6 @@ package io.dotkv.cli.feed;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.protobuf.Timestamp;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.FileErrors;
@@ -117,10 +116,6 @@ public final class WatchCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     private String saved = "";
-
-    public WatchCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed, IOException {

@@ -14,10 +14,11 @@ import picocli.CommandLine.Command;
             ExitCode.LINE_INTERNAL
         })
 public abstract class ConsoleCommand implements Callable<Integer> {
-    /** Where the command reads and writes. */
-    protected final Console console;
+    /** Where the command reads and writes. Like its options, it is set before the command runs. */
+    @SuppressWarnings("NullAway.Init")
+    protected Console console;
 
-    protected ConsoleCommand(Console console) {
+    public final void setConsole(Console console) {
         this.console = console;
     }
 }

@@ -12,8 +12,4 @@ import picocli.CommandLine.Command;
             ExitCode.LINE_REFUSED,
             ExitCode.LINE_INTERNAL
         })
-public abstract class WriteCommand extends ConsoleCommand {
-    protected WriteCommand(Console console) {
-        super(console);
-    }
-}
+public abstract class WriteCommand extends ConsoleCommand {}

@@ -1,6 +1,5 @@
 package io.dotkv.cli.node;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
@@ -25,24 +24,17 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code dotkv node-config}. */
-@Command(name = "node-config", description = "Shows and changes log levels, limits and deadlines of running nodes.")
+@Command(
+        name = "node-config",
+        description = "Shows and changes log levels, limits and deadlines of running nodes.",
+        subcommands = {NodeConfigCommand.Show.class, NodeConfigCommand.Change.class})
 public final class NodeConfigCommand implements Runnable {
-    private NodeConfigCommand() {}
-
-    /** The command with its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new NodeConfigCommand())
-                .addSubcommand(new Show(console))
-                .addSubcommand(new Change(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException("missing command: get or set");
@@ -60,10 +52,6 @@ public final class NodeConfigCommand implements Runnable {
 
         @Mixin
         private ClientOptions options = new ClientOptions();
-
-        OfNodes(Console console) {
-            super(console);
-        }
 
         /** The settings to print. */
         abstract GetConfigResponse ask(Client client, Endpoint node) throws CallFailed;
@@ -142,13 +130,9 @@ public final class NodeConfigCommand implements Runnable {
     }
 
     @Command(name = "get", description = "Lists the settings that can be changed while a node runs.")
-    private static final class Show extends OfNodes {
+    static final class Show extends OfNodes {
         @Parameters(paramLabel = "NAME", description = "The settings to show. Default: all.")
         private List<String> names = new ArrayList<>();
-
-        Show(Console console) {
-            super(console);
-        }
 
         @Override
         GetConfigResponse ask(Client client, Endpoint node) throws CallFailed {
@@ -165,13 +149,9 @@ public final class NodeConfigCommand implements Runnable {
                 "A node changes all of them or none. One that does not answer may have changed them: "
                         + "repeat the command. To keep a value, also set the option of the same name."
             })
-    private static final class Change extends OfNodes {
+    static final class Change extends OfNodes {
         @Parameters(arity = "1..*", paramLabel = "NAME=VALUE", description = "The new values: log-level=debug.")
         private Map<String, String> values = new LinkedHashMap<>();
-
-        Change(Console console) {
-            super(console);
-        }
 
         @Override
         GetConfigResponse ask(Client client, Endpoint node) throws CallFailed {

@@ -17,7 +17,6 @@ public final class ClientOptions {
             names = {"-t", "--timeout"},
             paramLabel = "TIME",
             defaultValue = "5s",
-            converter = DurationConverter.class,
             description = "Total timeout per call, retries included: 500ms, 5s, 2m. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(5);
 

@@ -4,7 +4,6 @@ import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,21 +34,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cert",
         description =
-                "Creates, shows and revokes TLS certificates. Begin with create-ca, then create-node for each node.")
+                "Creates, shows and revokes TLS certificates. Begin with create-ca, then create-node for each node.",
+        subcommands = {
+            CertCommand.CreateAuthorityCommand.class,
+            CertCommand.CreateNodeCommand.class,
+            CertCommand.CreateClientCommand.class,
+            CertCommand.JoinCommand.class,
+            CertCommand.ShowCommand.class,
+            RevokeCertificateCommand.class,
+            UnrevokeCertificateCommand.class,
+            ListRevocationsCommand.class
+        })
 public final class CertCommand implements Runnable {
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new CertCommand())
-                .addSubcommand(new CreateAuthorityCommand(console))
-                .addSubcommand(new CreateNodeCommand(console))
-                .addSubcommand(new CreateClientCommand(console))
-                .addSubcommand(new JoinCommand(console))
-                .addSubcommand(new ShowCommand(console))
-                .addSubcommand(new RevokeCertificateCommand(console))
-                .addSubcommand(new UnrevokeCertificateCommand(console))
-                .addSubcommand(new ListRevocationsCommand(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException(
@@ -59,8 +54,7 @@ public final class CertCommand implements Runnable {
 
     @Command(
             name = "create-ca",
-            description = "Creates the certificate authority of a cluster. Keep its ca.key secret.",
-            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+            description = "Creates the certificate authority of a cluster. Keep its ca.key secret.")
     static final class CreateAuthorityCommand extends CertificateFileCommand {
         @Parameters(index = "0", paramLabel = "FOLDER", description = "Folder for ca.crt and ca.key.")
         private Path folder = Path.of("");
@@ -73,10 +67,6 @@ public final class CertCommand implements Runnable {
 
         @Option(names = "--days", paramLabel = "DAYS", description = "How long it is valid. Default: ${DEFAULT-VALUE}.")
         private int days = 3650;
-
-        CreateAuthorityCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run() throws IOException {
@@ -91,8 +81,7 @@ public final class CertCommand implements Runnable {
 
     @Command(
             name = "create-node",
-            description = "Creates or renews the certificate of a node. A running node reloads it.",
-            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+            description = "Creates or renews the certificate of a node. A running node reloads it.")
     static final class CreateNodeCommand extends CertificateFileCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The name of the node.")
         private String node = "";
@@ -108,10 +97,6 @@ public final class CertCommand implements Runnable {
         @Mixin
         private IssueOptions options = new IssueOptions();
 
-        CreateNodeCommand(Console console) {
-            super(console);
-        }
-
         @Override
         void run() throws IOException {
             show(options.issue(true, node, hosts));
@@ -120,18 +105,13 @@ public final class CertCommand implements Runnable {
 
     @Command(
             name = "create-client",
-            description = "Creates or renews the certificate of a user. dotkv user create adds the user.",
-            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+            description = "Creates or renews the certificate of a user. dotkv user create adds the user.")
     static final class CreateClientCommand extends CertificateFileCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
         private String user = "";
 
         @Mixin
         private IssueOptions options = new IssueOptions();
-
-        CreateClientCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run() throws IOException {
@@ -172,10 +152,6 @@ public final class CertCommand implements Runnable {
         @Mixin
         private ClientOptions options = new ClientOptions();
 
-        JoinCommand(Console console) {
-            super(console);
-        }
-
         @Override
         void run() throws IOException, CallFailed {
             List<String> parts =
@@ -203,17 +179,10 @@ public final class CertCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "show",
-            description = "Shows names, serial numbers, expiry and issuers.",
-            exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
+    @Command(name = "show", description = "Shows names, serial numbers, expiry and issuers.")
     static final class ShowCommand extends CertificateFileCommand {
         @Parameters(index = "0", paramLabel = "PATH", description = "A certificate, or a folder of them.")
         private Path path = Path.of("");
-
-        ShowCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run() throws IOException {

@@ -3,7 +3,6 @@ package io.dotkv.cli.security;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.common.collect.ImmutableMap;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
@@ -24,16 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** A command that works on certificate files. */
+@Command(exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, ExitCode.LINE_INTERNAL})
 abstract class CertificateFileCommand extends ConsoleCommand {
     @Mixin
     private OutputOption output = new OutputOption();
-
-    CertificateFileCommand(Console console) {
-        super(console);
-    }
 
     abstract void run() throws IOException, CallFailed;
 

@@ -2,9 +2,6 @@ package io.dotkv.cli.security;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Token;
@@ -23,21 +20,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "join-token",
         description =
-                "Prints a token for which dotkv cert join gets the certificate of a new node. Both call a node that runs with --ca.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE,
-            ExitCode.LINE_UNKNOWN_OUTCOME,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL
-        })
+                "Prints a token for which dotkv cert join gets the certificate of a new node. Both call a node that runs with --ca.")
 public final class JoinTokenCommand extends PolicyCommand {
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "How long it is valid. Default: 1h.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "How long it is valid. Default: 1h.")
     private Duration ttl = Duration.ofHours(1);
 
     @Option(
@@ -45,10 +30,6 @@ public final class JoinTokenCommand extends PolicyCommand {
             paramLabel = "COUNT",
             description = "How many nodes it admits. Default: ${DEFAULT-VALUE}.")
     private int uses = 1;
-
-    public JoinTokenCommand(Console console) {
-        super(console);
-    }
 
     @Override
     void run(Client client) throws CallFailed, IOException {

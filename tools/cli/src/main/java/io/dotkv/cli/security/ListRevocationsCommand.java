@@ -1,6 +1,5 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Table;
@@ -24,10 +23,6 @@ import picocli.CommandLine.Command;
             ExitCode.LINE_INTERNAL
         })
 final class ListRevocationsCommand extends PolicyCommand {
-    ListRevocationsCommand(Console console) {
-        super(console);
-    }
-
     @Override
     void run(Client client) throws CallFailed {
         List<Revocation> all = new RevocationList(policy(client)).all();

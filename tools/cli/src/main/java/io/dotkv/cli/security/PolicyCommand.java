@@ -4,12 +4,11 @@ import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.CallFailed;
@@ -34,7 +33,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 
 /** A command that reads or changes the access policy. */
-abstract class PolicyCommand extends ConsoleCommand {
+public abstract class PolicyCommand extends WriteCommand {
     private static final Duration SPREAD = Duration.ofSeconds(3);
 
     @Mixin
@@ -42,10 +41,6 @@ abstract class PolicyCommand extends ConsoleCommand {
 
     @Mixin
     ClientOptions options = new ClientOptions();
-
-    PolicyCommand(Console console) {
-        super(console);
-    }
 
     abstract void run(Client client) throws CallFailed, IOException;
 
@@ -69,7 +64,7 @@ abstract class PolicyCommand extends ConsoleCommand {
         }
     }
 
-    static Policy policy(Client client) throws CallFailed {
+    public static Policy policy(Client client) throws CallFailed {
         return client.read(SecurityServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance())
                 .getPolicy();
     }

@@ -2,8 +2,6 @@ package io.dotkv.cli.security;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.CertificateId;
@@ -17,25 +15,13 @@ import picocli.CommandLine.Option;
 /** {@code dotkv cert revoke}. */
 @Command(
         name = "revoke",
-        description = "Makes all nodes refuse the certificate of a node, a user or an intermediate issuer.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE,
-            ExitCode.LINE_UNKNOWN_OUTCOME,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL
-        })
+        description = "Makes all nodes refuse the certificate of a node, a user or an intermediate issuer.")
 final class RevokeCertificateCommand extends PolicyCommand {
     @Mixin
     private CertificateArguments certificate = new CertificateArguments();
 
     @Option(names = "--force", description = "Also if a member uses it, which is then cut off.")
     private boolean force;
-
-    RevokeCertificateCommand(Console console) {
-        super(console);
-    }
 
     @Override
     void run(Client client) throws CallFailed {

@@ -1,7 +1,5 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.client.CallFailed;
@@ -10,44 +8,28 @@ import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.User;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code dotkv role}. */
-@Command(name = "role", description = "Grants and revokes the roles of users.")
+@Command(
+        name = "role",
+        description = "Grants and revokes the roles of users.",
+        subcommands = {
+            RoleCommand.GrantRoleCommand.class,
+            RoleCommand.RevokeRoleCommand.class,
+            RoleCommand.ListRolesCommand.class
+        })
 public final class RoleCommand implements Runnable {
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new RoleCommand())
-                .addSubcommand(new GrantRoleCommand(console))
-                .addSubcommand(new RevokeRoleCommand(console))
-                .addSubcommand(new ListRolesCommand(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException("missing subcommand: grant, revoke or list");
     }
 
-    @Command(
-            name = "grant",
-            description = "Gives a role to a user.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "grant", description = "Gives a role to a user.")
     static final class GrantRoleCommand extends PolicyCommand {
         @Mixin
         private RoleArguments role = new RoleArguments();
-
-        GrantRoleCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -55,24 +37,10 @@ public final class RoleCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "revoke",
-            description = "Takes back a role, exactly as it was granted.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "revoke", description = "Takes back a role, exactly as it was granted.")
     static final class RevokeRoleCommand extends PolicyCommand {
         @Mixin
         private RoleArguments role = new RoleArguments();
-
-        RevokeRoleCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -80,22 +48,8 @@ public final class RoleCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "list",
-            description = "Lists who has which role.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "list", description = "Lists who has which role.")
     static final class ListRolesCommand extends PolicyCommand {
-
-        ListRolesCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {

@@ -1,7 +1,5 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UsageException;
@@ -16,21 +14,19 @@ import io.dotkv.proto.security.v1.User;
 import io.dotkv.proto.security.v1.WhoAmIRequest;
 import io.dotkv.proto.security.v1.WhoAmIResponse;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code dotkv security}. */
-@Command(name = "security", description = "Enables security, and shows how the nodes are protected.")
+@Command(
+        name = "security",
+        description = "Enables security, and shows how the nodes are protected.",
+        subcommands = {
+            SecurityCommand.EnableCommand.class,
+            SecurityCommand.SecurityStatusCommand.class,
+            SecurityCommand.WhoAmICommand.class
+        })
 public final class SecurityCommand implements Runnable {
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new SecurityCommand())
-                .addSubcommand(new EnableCommand(console))
-                .addSubcommand(new SecurityStatusCommand(console))
-                .addSubcommand(new WhoAmICommand(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException("missing subcommand: enable, status or whoami");
@@ -39,25 +35,13 @@ public final class SecurityCommand implements Runnable {
     @Command(
             name = "enable",
             description =
-                    "Creates the first admin, prints its token, and closes the nodes that run with --certs and --insecure. Call it with the certificates of a node.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+                    "Creates the first admin, prints its token, and closes the nodes that run with --certs and --insecure. Call it with the certificates of a node.")
     static final class EnableCommand extends PolicyCommand {
         @Option(
                 names = "--admin",
                 paramLabel = "USER",
                 description = "The name of the admin. Default: ${DEFAULT-VALUE}.")
         private String admin = "admin";
-
-        EnableCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -85,20 +69,8 @@ public final class SecurityCommand implements Runnable {
 
     @Command(
             name = "status",
-            description = "Shows the protection, the certificate and the policy revision of each node.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+            description = "Shows the protection, the certificate and the policy revision of each node.")
     static final class SecurityStatusCommand extends PolicyCommand {
-
-        SecurityStatusCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -112,22 +84,8 @@ public final class SecurityCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "whoami",
-            description = "Shows whom the credentials identify, with the roles.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "whoami", description = "Shows whom the credentials identify, with the roles.")
     static final class WhoAmICommand extends PolicyCommand {
-
-        WhoAmICommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {

@@ -61,7 +61,7 @@ public record SecurityReport(List<String> members, Map<String, GetStatusResponse
         return new SecurityReport(List.copyOf(processes), answers);
     }
 
-    static SecurityReport of(Client client) throws CallFailed {
+    public static SecurityReport of(Client client) throws CallFailed {
         return of(ClusterSurvey.of(client));
     }
 
@@ -76,7 +76,7 @@ public record SecurityReport(List<String> members, Map<String, GetStatusResponse
     }
 
     /** Those that a revocation would cut off; without an issuer, one for any issuer. */
-    List<String> using(CertificateId id) {
+    public List<String> using(CertificateId id) {
         return where(status -> status.getCertificateChainCount() == 0
                 ? status.getCertificateSerial().equals(id.getSerial())
                 : status.getCertificateChainList().stream()
@@ -86,7 +86,7 @@ public record SecurityReport(List<String> members, Map<String, GetStatusResponse
     }
 
     /** Those that have not answered, or that know nothing of issuers. */
-    List<String> withoutChain() {
+    public List<String> withoutChain() {
         return where(status -> status.getCertificateChainCount() == 0);
     }
 

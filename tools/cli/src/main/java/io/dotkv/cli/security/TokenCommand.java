@@ -1,11 +1,8 @@
 package io.dotkv.cli.security;
 
 import com.google.protobuf.util.Timestamps;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UsageException;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Change;
@@ -14,38 +11,26 @@ import io.dotkv.proto.security.v1.Token;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code dotkv token}. */
-@Command(name = "token", description = "Manages bearer tokens. The cluster keeps only their hashes.")
+@Command(
+        name = "token",
+        description = "Manages bearer tokens. The cluster keeps only their hashes.",
+        subcommands = {
+            TokenCommand.CreateTokenCommand.class,
+            TokenCommand.RevokeTokenCommand.class,
+            TokenCommand.ListTokensCommand.class
+        })
 public final class TokenCommand implements Runnable {
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new TokenCommand())
-                .addSubcommand(new CreateTokenCommand(console))
-                .addSubcommand(new RevokeTokenCommand(console))
-                .addSubcommand(new ListTokensCommand(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException("missing subcommand: create, revoke or list");
     }
 
-    @Command(
-            name = "create",
-            description = "Prints a new token of a user. It cannot be shown again.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "create", description = "Prints a new token of a user. It cannot be shown again.")
     static final class CreateTokenCommand extends PolicyCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
         private String user = "";
@@ -53,13 +38,8 @@ public final class TokenCommand implements Runnable {
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
-                converter = DurationConverter.class,
                 description = "How long it is valid: 12h, 90d. Default: until it is revoked.")
         private @Nullable Duration ttl;
-
-        CreateTokenCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -71,24 +51,10 @@ public final class TokenCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "revoke",
-            description = "Revokes a token or a join token.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "revoke", description = "Revokes a token or a join token.")
     static final class RevokeTokenCommand extends PolicyCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The id that dotkv token list shows.")
         private String id = "";
-
-        RevokeTokenCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -103,22 +69,8 @@ public final class TokenCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "list",
-            description = "Lists the tokens and join tokens, without their secrets.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "list", description = "Lists the tokens and join tokens, without their secrets.")
     static final class ListTokensCommand extends PolicyCommand {
-
-        ListTokensCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {

@@ -1,8 +1,6 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.client.CallFailed;
@@ -12,46 +10,30 @@ import io.dotkv.proto.security.v1.Limits;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.User;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code dotkv user}. */
-@Command(name = "user", description = "Manages users. A user authenticates with a token, a certificate or a JWT.")
+@Command(
+        name = "user",
+        description = "Manages users. A user authenticates with a token, a certificate or a JWT.",
+        subcommands = {
+            UserCommand.CreateUserCommand.class,
+            UserCommand.DeleteUserCommand.class,
+            UserCommand.LimitUserCommand.class,
+            UserCommand.ListUsersCommand.class
+        })
 public final class UserCommand implements Runnable {
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new UserCommand())
-                .addSubcommand(new CreateUserCommand(console))
-                .addSubcommand(new DeleteUserCommand(console))
-                .addSubcommand(new LimitUserCommand(console))
-                .addSubcommand(new ListUsersCommand(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException("missing subcommand: create, delete, limit or list");
     }
 
-    @Command(
-            name = "create",
-            description = "Adds a user without roles, unless it exists.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "create", description = "Adds a user without roles, unless it exists.")
     static final class CreateUserCommand extends PolicyCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
         private String user = "";
-
-        CreateUserCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -59,24 +41,10 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "delete",
-            description = "Removes a user with its roles and tokens.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "delete", description = "Removes a user with its roles and tokens.")
     static final class DeleteUserCommand extends PolicyCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
         private String user = "";
-
-        DeleteUserCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {
@@ -84,17 +52,7 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "limit",
-            description = "Sets both limits of a user, which hold at each node.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "limit", description = "Sets both limits of a user, which hold at each node.")
     static final class LimitUserCommand extends PolicyCommand {
         @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
         private String user = "";
@@ -111,10 +69,6 @@ public final class UserCommand implements Runnable {
                 description = "Of requests and answers. Default: an eighth of the network memory of the node.")
         private long bytes;
 
-        LimitUserCommand(Console console) {
-            super(console);
-        }
-
         @Override
         void run(Client client) throws CallFailed {
             update(
@@ -129,22 +83,8 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(
-            name = "list",
-            description = "Lists the users with their roles and limits.",
-            exitCodeList = {
-                ExitCode.LINE_OK,
-                ExitCode.LINE_USAGE,
-                ExitCode.LINE_UNAVAILABLE,
-                ExitCode.LINE_UNKNOWN_OUTCOME,
-                ExitCode.LINE_REFUSED,
-                ExitCode.LINE_INTERNAL
-            })
+    @Command(name = "list", description = "Lists the users with their roles and limits.")
     static final class ListUsersCommand extends PolicyCommand {
-
-        ListUsersCommand(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Client client) throws CallFailed {

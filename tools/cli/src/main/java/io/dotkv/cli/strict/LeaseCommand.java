@@ -1,11 +1,9 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.strict.v1.KeepAliveRequest;
@@ -50,19 +48,11 @@ public final class LeaseCommand extends ConsoleCommand {
             description = "One of the above.")
     private List<String> words = new ArrayList<>();
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "For grant: the time of the lease. Default: 10s.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "For grant: the time of the lease. Default: 10s.")
     private Duration ttl = Duration.ofSeconds(10);
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public LeaseCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -1,7 +1,6 @@
 package io.dotkv.cli.strict;
 
 import com.google.common.collect.Comparators;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -9,7 +8,6 @@ import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.output.Interruption;
 import io.dotkv.client.CallFailed;
@@ -71,14 +69,12 @@ public final class LockCommand extends ConsoleCommand {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Time of the lease, which frees the lock if this process dies. At least 2s. Default: 10s.")
     private Duration ttl = Duration.ofSeconds(10);
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description = "Give up after this time. Default: never, also not while the cluster is down.")
     private @Nullable Duration wait;
 
@@ -88,7 +84,6 @@ public final class LockCommand extends ConsoleCommand {
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            converter = DurationConverter.class,
             description =
                     "Time that the command has to end after SIGTERM or SIGINT, before it is killed. If the lease "
                             + "is lost, it has a third of --ttl at most. Default: 30s, and a tenth of --ttl if the lease is lost.")
@@ -111,10 +106,6 @@ public final class LockCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public LockCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed, InterruptedException {

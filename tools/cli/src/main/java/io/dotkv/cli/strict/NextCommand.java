@@ -1,6 +1,5 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.UsageException;
@@ -38,10 +37,6 @@ public final class NextCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public NextCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed {

@@ -2,7 +2,6 @@ package io.dotkv.cli.strict;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ValueArgument;
 import io.dotkv.proto.strict.v1.BatchRequest;
@@ -31,10 +30,6 @@ final class StrictBatchCommand extends StrictWriteCommand {
 
     @Mixin
     private ValueArgument source = new ValueArgument();
-
-    StrictBatchCommand(Console console) {
-        super(console);
-    }
 
     @Override
     BatchRequest.Builder request() throws IOException {

@@ -1,8 +1,6 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.UsageException;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code dotkv strict}. */
@@ -12,19 +10,16 @@ import picocli.CommandLine.Command;
             "Reads and writes linearizable keys, with compare-and-set.",
             "They are separate from the keys of put and get, and always need a majority of their replicas.",
             "scan, count, dump, load and watch work on them with --strict."
+        },
+        subcommands = {
+            StrictGetCommand.class,
+            StrictPutCommand.class,
+            StrictDeleteCommand.class,
+            StrictIncrementCommand.class,
+            StrictExpireCommand.class,
+            StrictBatchCommand.class
         })
 public final class StrictCommand implements Runnable {
-    /** With its subcommands. */
-    public static CommandLine of(Console console) {
-        return new CommandLine(new StrictCommand())
-                .addSubcommand(new StrictGetCommand(console))
-                .addSubcommand(new StrictPutCommand(console))
-                .addSubcommand(new StrictDeleteCommand(console))
-                .addSubcommand(new StrictIncrementCommand(console))
-                .addSubcommand(new StrictExpireCommand(console))
-                .addSubcommand(new StrictBatchCommand(console));
-    }
-
     @Override
     public void run() {
         throw new UsageException("missing subcommand: get, put, delete, increment, expire or batch");

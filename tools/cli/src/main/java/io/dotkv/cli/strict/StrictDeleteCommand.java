@@ -1,6 +1,5 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.proto.strict.v1.BatchRequest;
 import io.dotkv.proto.strict.v1.DeleteRequest;
 import io.dotkv.proto.strict.v1.Operation;
@@ -16,10 +15,6 @@ final class StrictDeleteCommand extends StrictWriteCommand {
 
     @Mixin
     private ConditionOptions condition = new ConditionOptions();
-
-    StrictDeleteCommand(Console console) {
-        super(console);
-    }
 
     @Override
     BatchRequest.Builder request() {

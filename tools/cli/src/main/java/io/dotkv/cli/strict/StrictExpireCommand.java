@@ -1,8 +1,6 @@
 package io.dotkv.cli.strict;
 
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.proto.strict.v1.BatchRequest;
 import io.dotkv.proto.strict.v1.ExpireRequest;
 import io.dotkv.proto.strict.v1.Operation;
@@ -18,16 +16,8 @@ final class StrictExpireCommand extends StrictWriteCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key, as text.")
     private String key = "";
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Expire after this time. Default: never.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "Expire after this time. Default: never.")
     private @Nullable Duration ttl;
-
-    StrictExpireCommand(Console console) {
-        super(console);
-    }
 
     @Override
     BatchRequest.Builder request() {

@@ -1,7 +1,6 @@
 package io.dotkv.cli.strict;
 
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -42,10 +41,6 @@ final class StrictGetCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    StrictGetCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed, IOException {

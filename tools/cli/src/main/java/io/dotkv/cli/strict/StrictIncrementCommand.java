@@ -1,8 +1,6 @@
 package io.dotkv.cli.strict;
 
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.proto.strict.v1.BatchRequest;
 import io.dotkv.proto.strict.v1.IncrementRequest;
 import io.dotkv.proto.strict.v1.Operation;
@@ -28,19 +26,11 @@ final class StrictIncrementCommand extends StrictWriteCommand {
     @Option(names = "--max", paramLabel = "NUMBER", description = "Change nothing if the sum would be higher.")
     private long max = Long.MAX_VALUE;
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "If the key is created: expire after this time.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "If the key is created: expire after this time.")
     private @Nullable Duration ttl;
 
     @Mixin
     private ConditionOptions condition = new ConditionOptions();
-
-    StrictIncrementCommand(Console console) {
-        super(console);
-    }
 
     @Override
     BatchRequest.Builder request() {

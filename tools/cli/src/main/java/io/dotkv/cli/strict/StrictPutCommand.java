@@ -1,8 +1,6 @@
 package io.dotkv.cli.strict;
 
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.cli.option.ValueArgument;
 import io.dotkv.proto.strict.v1.BatchRequest;
 import io.dotkv.proto.strict.v1.Operation;
@@ -31,19 +29,11 @@ final class StrictPutCommand extends StrictWriteCommand {
     @Mixin
     private ValueArgument source = new ValueArgument();
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Expire after this time.")
+    @Option(names = "--ttl", paramLabel = "TIME", description = "Expire after this time.")
     private @Nullable Duration ttl;
 
     @Mixin
     private ConditionOptions condition = new ConditionOptions();
-
-    StrictPutCommand(Console console) {
-        super(console);
-    }
 
     @Override
     BatchRequest.Builder request() throws IOException {

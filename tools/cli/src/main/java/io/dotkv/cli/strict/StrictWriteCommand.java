@@ -1,6 +1,5 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
@@ -55,10 +54,6 @@ abstract class StrictWriteCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    StrictWriteCommand(Console console) {
-        super(console);
-    }
 
     abstract BatchRequest.Builder request() throws IOException;
 

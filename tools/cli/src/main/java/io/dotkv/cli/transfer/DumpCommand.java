@@ -3,7 +3,6 @@ package io.dotkv.cli.transfer;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -11,13 +10,6 @@ import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.LevelOption;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
-import io.dotkv.cli.transfer.files.BadLine;
-import io.dotkv.cli.transfer.files.ClusterScan;
-import io.dotkv.cli.transfer.files.DumpEntry;
-import io.dotkv.cli.transfer.files.EntrySource;
-import io.dotkv.cli.transfer.files.Format;
-import io.dotkv.cli.transfer.files.LocalScan;
-import io.dotkv.cli.transfer.files.StrictKeyScan;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Client;
@@ -105,10 +97,6 @@ public final class DumpCommand extends ConsoleCommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
-
-    public DumpCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws CallFailed, IOException {

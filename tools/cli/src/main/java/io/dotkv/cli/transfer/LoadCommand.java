@@ -2,25 +2,16 @@ package io.dotkv.cli.transfer;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
-import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.ProgressLine;
 import io.dotkv.cli.format.Table;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.cli.option.EndpointOption;
 import io.dotkv.cli.option.LevelOption;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.cli.output.CheckedOutput;
 import io.dotkv.cli.output.Interruption;
-import io.dotkv.cli.transfer.files.BadLine;
-import io.dotkv.cli.transfer.files.Format;
-import io.dotkv.cli.transfer.files.LoadReport;
-import io.dotkv.cli.transfer.files.LoadSettings;
-import io.dotkv.cli.transfer.files.Loader;
-import io.dotkv.cli.transfer.files.TextInput;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Route;
 import io.dotkv.client.StrictRoute;
@@ -101,7 +92,6 @@ public final class LoadCommand extends ConsoleCommand {
             names = "--patience",
             paramLabel = "TIME",
             defaultValue = "30s",
-            converter = DurationConverter.class,
             description = "How long to retry each entry. Default: ${DEFAULT-VALUE}.")
     private Duration patience = Duration.ofSeconds(30);
 
@@ -136,13 +126,8 @@ public final class LoadCommand extends ConsoleCommand {
             names = {"-t", "--timeout"},
             paramLabel = "TIME",
             defaultValue = "5s",
-            converter = DurationConverter.class,
             description = "Timeout of each attempt. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(5);
-
-    public LoadCommand(Console console) {
-        super(console);
-    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -3,7 +3,6 @@ package io.dotkv.cli.transfer;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.FileErrors;
 import io.dotkv.cli.output.CheckedOutput;
-import io.dotkv.cli.transfer.files.SameFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

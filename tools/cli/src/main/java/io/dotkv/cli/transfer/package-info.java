@@ -1,4 +1,8 @@
-/** {@code dotkv dump} and {@code dotkv load}. */
+/**
+ * {@code dotkv dump} and {@code dotkv load}. {@link io.dotkv.cli.transfer.Format} is how an entry is written on a line,
+ * {@link io.dotkv.cli.transfer.Loader} puts entries, {@link io.dotkv.cli.transfer.EntrySource} reads them back in key
+ * order.
+ */
 @NullMarked
 package io.dotkv.cli.transfer;
 

@@ -2,6 +2,7 @@ package io.dotkv.cli.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cli.transfer.ProgressLine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

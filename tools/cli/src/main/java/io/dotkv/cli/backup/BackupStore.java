@@ -1,0 +1,172 @@
+package io.dotkv.cli.backup;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.ByteSource;
+import com.google.common.io.MoreFiles;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.dotkv.proto.backup.v1.BackupManifest;
+import io.dotkv.proto.backup.v1.PartitionManifest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the backups in a folder or a tar file. Each has a number, and is complete when it has a manifest. Any thread.
+ */
+public final class BackupStore {
+    static final int FORMAT = 1;
+    static final String MANIFEST = "manifest.json";
+    static final String CHECKSUM = "manifest.sha256";
+    private static final int MAX_MANIFEST_BYTES = 64 << 20;
+    private static final Pattern NAME = Pattern.compile("backup-(\\d{6})(/.*)?");
+
+    private final Path path;
+    private final Function<String, Optional<ByteSource>> files;
+    private final List<Integer> numbers;
+
+    /** A complete backup. */
+    public record Backup(int number, BackupManifest manifest) {
+        /** The sum over its partitions. */
+        public long sum(ToLongFunction<PartitionManifest> figure) {
+            return manifest.getPartitionsList().stream().mapToLong(figure).sum();
+        }
+
+        /** A small form for lists: one entry has the sums of all partitions. */
+        public Backup summary() {
+            return new Backup(
+                    number,
+                    manifest.toBuilder()
+                            .clearPolicy()
+                            .clearPartitions()
+                            .addPartitions(PartitionManifest.newBuilder()
+                                    .setRows(sum(PartitionManifest::getRows))
+                                    .setStored(sum(PartitionManifest::getStored))
+                                    .setDeleted(sum(PartitionManifest::getDeleted))
+                                    .setSizeBytes(sum(PartitionManifest::getSizeBytes)))
+                            .build());
+        }
+    }
+
+    private BackupStore(Path path, Stream<String> names, Function<String, Optional<ByteSource>> files) {
+        this.path = path;
+        this.files = files;
+        this.numbers = names.map(NAME::matcher)
+                .filter(Matcher::matches)
+                .map(name -> Integer.valueOf(name.group(1)))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    public static BackupStore open(Path path) throws IOException {
+        if (Files.notExists(path)) {
+            throw new BackupException(path + " does not exist.");
+        } else if (Files.exists(path.resolve(CHECKSUM))) {
+            throw new BackupException(path + " is one backup. Name the folder that contains it.");
+        } else if (!Files.isDirectory(path)) {
+            Map<String, ByteSource> entries = TarFile.read(path);
+            return new BackupStore(path, entries.keySet().stream(), name -> Optional.ofNullable(entries.get(name)));
+        }
+        return new BackupStore(
+                path,
+                MoreFiles.listFiles(path).stream().map(file -> String.valueOf(file.getFileName())),
+                name -> Optional.of(path.resolve(name)).filter(Files::exists).map(MoreFiles::asByteSource));
+    }
+
+    static String nameOf(int number, String file) {
+        return String.format(Locale.ROOT, "backup-%06d/%s", number, file);
+    }
+
+    static String partitionFile(int partition) {
+        return String.format(Locale.ROOT, "%05d.rows.gz", partition);
+    }
+
+    /** The line that {@code sha256sum} writes for a manifest. */
+    static String checksumOf(String manifest) {
+        return Hashing.sha256().hashString(manifest, StandardCharsets.UTF_8) + "  " + MANIFEST + "\n";
+    }
+
+    /** Of all backups, ascending. */
+    public List<Integer> numbers() {
+        return numbers;
+    }
+
+    public boolean isComplete(int number) {
+        return files.apply(nameOf(number, MANIFEST)).isPresent();
+    }
+
+    /** The number of the newest complete backup; 0 if there is none. */
+    public int newest() {
+        return numbers.reversed().stream().filter(this::isComplete).findFirst().orElse(0);
+    }
+
+    /** The highest number, also of an incomplete backup; 0 if there is none. */
+    public int last() {
+        return numbers.isEmpty() ? 0 : numbers.getLast();
+    }
+
+    /** Reads and checks the manifest of a backup; with 0, of the newest. */
+    public Backup backup(int wanted) throws IOException {
+        int number = wanted == 0 ? newest() : wanted;
+        if (!isComplete(number)) {
+            throw new BackupException(path + " has no complete backup" + (wanted == 0 ? "." : " " + wanted + "."));
+        }
+        String json = text(number, MANIFEST);
+        if (!checksumOf(json).equals(text(number, CHECKSUM))) {
+            throw damaged(number, MANIFEST, "its checksum is wrong");
+        }
+        BackupManifest.Builder manifest = BackupManifest.newBuilder();
+        try {
+            JsonFormat.parser().ignoringUnknownFields().merge(json, manifest);
+        } catch (InvalidProtocolBufferException e) {
+            throw damaged(number, MANIFEST, "it cannot be decoded");
+        }
+        if (manifest.getFormat() != FORMAT) {
+            throw new BackupException("backup " + number + " has format " + manifest.getFormat()
+                    + ". Use the version of DotKV that wrote it.");
+        } else if (manifest.getPartitionsCount() != manifest.getSource().getPartitions()) {
+            throw damaged(number, MANIFEST, "it lacks partitions");
+        }
+        return new Backup(number, manifest.build());
+    }
+
+    /** The backup that an incremental one continues. */
+    Backup parentOf(Backup child) throws IOException {
+        Backup parent = isComplete(child.number - 1) ? backup(child.number - 1) : child;
+        if (parent.number >= child.number
+                || parent.manifest.getPartitionsCount() != child.manifest.getPartitionsCount()
+                || !parent.manifest.getId().equals(child.manifest.getParentId())) {
+            throw new BackupException(
+                    "backup " + child.number + " is incremental, and " + path + " lacks the backup that it continues.");
+        }
+        return parent;
+    }
+
+    private String text(int number, String name) throws IOException {
+        ByteSource file = file(number, name);
+        if (file.slice(0, MAX_MANIFEST_BYTES + 1L).size() > MAX_MANIFEST_BYTES) {
+            throw damaged(number, name, "it has more than 64 MiB");
+        }
+        return file.asCharSource(StandardCharsets.UTF_8).read();
+    }
+
+    ByteSource file(int number, String name) throws BackupException {
+        return files.apply(nameOf(number, name)).orElseThrow(() -> damaged(number, name, "it is missing"));
+    }
+
+    BackupException damaged(int number, String name, String why) {
+        return new BackupException(nameOf(number, name) + " in " + path + " is damaged: " + why
+                + ". Use another copy, or create a full backup.");
+    }
+}

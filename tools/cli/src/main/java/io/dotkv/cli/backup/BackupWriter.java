@@ -1,0 +1,203 @@
+package io.dotkv.cli.backup;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Timestamps;
+import io.dotkv.client.CallFailed;
+import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.proto.backup.v1.BackupManifest;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.DescribeSourceRequest;
+import io.dotkv.proto.backup.v1.DescribeSourceResponse;
+import io.dotkv.proto.backup.v1.PartitionManifest;
+import io.dotkv.proto.security.v1.ExportPolicyRequest;
+import io.dotkv.proto.security.v1.Policy;
+import io.dotkv.proto.security.v1.SecurityServiceGrpc;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Creates a backup. Each finished partition is recorded in a small file, so that the backup can be resumed. The
+ * manifest is written last and replaces these files. One thread.
+ */
+public final class BackupWriter {
+    private static final String PROGRESS = "progress";
+    private static final String STARTED = "started.json";
+    private static final int PARTITIONS_AT_ONCE = 2;
+
+    private final BackupClient calls;
+    private final boolean isIncremental;
+    private final boolean resumes;
+
+    /**
+     * @param isIncremental whether a new backup continues the newest one, if there is one
+     * @param resumes whether an incomplete backup is finished, and not discarded
+     */
+    public BackupWriter(BackupClient calls, boolean isIncremental, boolean resumes) {
+        this.calls = calls;
+        this.isIncremental = isIncremental;
+        this.resumes = resumes;
+    }
+
+    /** Adds a backup to a folder. */
+    public BackupStore.Backup toFolder(Path folder) throws CallFailed, IOException {
+        try (FileChannel _ = lock(folder)) {
+            return create(folder);
+        }
+    }
+
+    /** Creates a backup in a folder beside a new tar file, packs it, and deletes the folder. */
+    public BackupStore.Backup toTar(Path tar) throws CallFailed, IOException {
+        if (Files.exists(tar)) {
+            throw new BackupException(tar + " exists. Choose another name.");
+        }
+        Path folder = tar.resolveSibling(tar.getFileName() + ".partial");
+        try (FileChannel _ = lock(folder);
+                PendingFile file = new PendingFile(tar)) {
+            BackupStore store = BackupStore.open(folder);
+            BackupStore.Backup backup = resumes && store.isComplete(store.last()) ? store.backup(0) : create(folder);
+            List<String> names = Stream.concat(
+                            Stream.of(BackupStore.MANIFEST, BackupStore.CHECKSUM),
+                            IntStream.range(0, backup.manifest().getPartitionsCount())
+                                    .mapToObj(BackupStore::partitionFile))
+                    .map(name -> BackupStore.nameOf(backup.number(), name))
+                    .toList();
+            TarFile.write(folder, names, file.out());
+            file.commit();
+            delete(folder);
+            return backup;
+        }
+    }
+
+    private static FileChannel lock(Path folder) throws IOException {
+        if (Files.isRegularFile(folder)) {
+            throw new BackupException(folder + " is a file. Name a folder, or a new file that ends with .tar.");
+        }
+        PrivateFiles.createFolders(folder);
+        PendingFile.syncName(folder);
+        FileChannel lock = PrivateFiles.open(folder.resolve("lock"));
+        if (lock.tryLock() == null) {
+            lock.close();
+            throw new BackupException("another process is creating a backup in " + folder + ".");
+        }
+        return lock;
+    }
+
+    private BackupStore.Backup create(Path root) throws CallFailed, IOException {
+        DescribeSourceResponse source =
+                calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
+        BackupStore store = BackupStore.open(root);
+        // An incomplete backup must not stay above a new one: resumed later, its old rows would pass as the newest.
+        int number = Math.max(store.newest() + 1, store.last());
+        Path folder = root.resolve(BackupStore.nameOf(number, ""));
+        BackupManifest.Builder manifest = BackupManifest.newBuilder();
+        if (!resumes || !read(folder.resolve(PROGRESS).resolve(STARTED), manifest)) {
+            manifest = begin(store, number, folder, source);
+        }
+        requireSameCluster(manifest.getSource(), source);
+        BackupChain parents = manifest.getParentId().isEmpty() ? null : BackupChain.of(store, number - 1);
+        SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
+        manifest.addAllPartitions(calls.forEach(
+                source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
+        policy().ifPresent(manifest::setPolicy);
+        String json = json(manifest.setFinished(Timestamps.now()));
+        PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
+        PendingFile.write(folder.resolve(BackupStore.MANIFEST), json);
+        delete(folder.resolve(PROGRESS));
+        return new BackupStore.Backup(number, manifest.build());
+    }
+
+    /** Empty if no endpoint offers it. */
+    private Optional<Policy> policy() throws CallFailed, IOException {
+        try {
+            return Optional.of(
+                    calls.call(SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())
+                            .getPolicy());
+        } catch (CallFailed failure) {
+            if (failure.code() != Status.Code.UNIMPLEMENTED) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private BackupManifest.Builder begin(BackupStore store, int number, Path folder, DescribeSourceResponse source)
+            throws IOException {
+        BackupManifest.Builder manifest = BackupManifest.newBuilder()
+                .setFormat(BackupStore.FORMAT)
+                .setId(UUID.randomUUID().toString())
+                .setSource(source)
+                .setStarted(Timestamps.now());
+        if (isIncremental && store.isComplete(number - 1)) {
+            BackupManifest parent = store.backup(0).manifest();
+            requireSameCluster(parent.getSource(), source);
+            manifest.setParentId(parent.getId());
+        }
+        Path started = folder.resolve(PROGRESS).resolve(STARTED);
+        // First, so that a partly deleted backup is never resumed.
+        Files.deleteIfExists(started);
+        delete(folder);
+        PrivateFiles.createFolders(folder.resolve(PROGRESS));
+        PendingFile.syncName(folder);
+        PendingFile.write(started, json(manifest));
+        return manifest;
+    }
+
+    /** Another cluster has other writes under the same dots, also if its nodes have the same names. */
+    private static void requireSameCluster(DescribeSourceResponse earlier, DescribeSourceResponse now)
+            throws BackupException {
+        if (!earlier.getClusterId().equals(now.getClusterId())) {
+            throw new BackupException(
+                    "the last backup is of cluster " + earlier.getClusterId() + ", and this is cluster "
+                            + now.getClusterId() + ". Create a full backup, without --incremental and --resume.");
+        }
+    }
+
+    private static PartitionManifest partition(SnapshotWriter snapshots, Path folder, int partition)
+            throws CallFailed, IOException {
+        Path done = folder.resolve(PROGRESS).resolve(partition + ".json");
+        Path file = folder.resolve(BackupStore.partitionFile(partition));
+        PartitionManifest.Builder earlier = PartitionManifest.newBuilder();
+        if (read(done, earlier)
+                && Files.exists(file)
+                && MoreFiles.asByteSource(file)
+                        .hash(Hashing.sha256())
+                        .toString()
+                        .equals(earlier.getSha256())) {
+            return earlier.build();
+        }
+        PartitionManifest written = snapshots.write(partition, file);
+        PendingFile.write(done, json(written));
+        return written;
+    }
+
+    private static boolean read(Path file, Message.Builder into) throws IOException {
+        if (Files.notExists(file)) {
+            return false;
+        }
+        JsonFormat.parser().merge(Files.readString(file), into);
+        return true;
+    }
+
+    private static String json(MessageOrBuilder message) throws IOException {
+        return JsonFormat.printer().omittingInsignificantWhitespace().print(message) + "\n";
+    }
+
+    private static void delete(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+}

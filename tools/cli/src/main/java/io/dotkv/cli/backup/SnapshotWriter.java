@@ -1,0 +1,107 @@
+package io.dotkv.cli.backup;
+
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingOutputStream;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.client.Endpoint;
+import io.dotkv.proto.backup.v1.BackupRow;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.PartitionManifest;
+import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
+import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
+import io.dotkv.proto.backup.v1.SnapshotEnd;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Copies snapshots of partitions into the files of one backup. Any thread. */
+final class SnapshotWriter {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final BackupClient calls;
+    private final String clusterId;
+    private final @Nullable BackupChain parents;
+
+    /** @param parents the chain that the backup continues; null for a full backup */
+    SnapshotWriter(BackupClient calls, String clusterId, @Nullable BackupChain parents) {
+        this.calls = calls;
+        this.clusterId = clusterId;
+        this.parents = parents;
+    }
+
+    PartitionManifest write(int partition, Path path) throws CallFailed, IOException {
+        ReadSnapshotRequest.Builder request =
+                ReadSnapshotRequest.newBuilder().setClusterId(clusterId).setPartition(partition);
+        if (parents != null) {
+            request.setSince(parents.newest()
+                    .manifest()
+                    .getPartitions(partition)
+                    .getSnapshot()
+                    .getClock());
+        }
+        BackupClient.Attempt<Optional<PartitionManifest>> attempt = (client, endpoint, failures) ->
+                copy(client, endpoint, request.setAttempt(failures).build(), path);
+        Optional<PartitionManifest> written = calls.retry(attempt);
+        if (written.isEmpty()) {
+            request.clearSince();
+            written = calls.retry(attempt);
+        }
+        return written.orElseThrow();
+    }
+
+    /** Empty if an abridged row cannot be completed from the previous backup. */
+    private Optional<PartitionManifest> copy(Client client, Endpoint endpoint, ReadSnapshotRequest request, Path path)
+            throws CallFailed, IOException {
+        try (BackupCursor previous =
+                        parents == null ? new BackupCursor(List.of()) : parents.rows(request.getPartition());
+                PendingFile file = new PendingFile(path);
+                HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), file.out());
+                GZIPOutputStream gzip = new GZIPOutputStream(hashed, BUFFER_BYTES)) {
+            OutputStream out = new BufferedOutputStream(gzip, BUFFER_BYTES);
+            DifferenceWriter difference = new DifferenceWriter(previous, out);
+            SnapshotEnd.Builder end = SnapshotEnd.newBuilder();
+            client.followAt(
+                    endpoint,
+                    BackupServiceGrpc.getReadSnapshotMethod(),
+                    request,
+                    message -> add(message, difference)
+                            && !end.mergeFrom(message.getEnd()).hasTime());
+            if (!end.hasTime()) {
+                return Optional.empty();
+            }
+            PartitionManifest.Builder manifest = difference.finish();
+            out.flush();
+            gzip.finish();
+            file.commit();
+            return Optional.of(manifest.setSnapshot(end)
+                    .setSizeBytes(Files.size(path))
+                    .setSha256(hashed.hash().toString())
+                    .build());
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    private boolean add(ReadSnapshotResponse message, DifferenceWriter difference) {
+        calls.transferred(message.getRowsCount(), message.getSerializedSize());
+        try {
+            for (BackupRow row : message.getRowsList()) {
+                if (!difference.add(row)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

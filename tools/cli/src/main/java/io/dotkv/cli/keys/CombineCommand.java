@@ -1,0 +1,96 @@
+package io.dotkv.cli.keys;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.option.KeyForm;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Channels;
+import io.dotkv.client.Client;
+import io.dotkv.proto.replication.v1.CombineSetsRequest;
+import io.dotkv.proto.replication.v1.CombineSetsResponse;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.replication.v1.SetOperand;
+import io.dotkv.proto.replication.v1.SetOperation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv combine}. */
+@Command(
+        name = "combine",
+        description = {
+            "Prints the union, intersection or difference of the sets of several keys.",
+            "The difference has the elements of the first set that are in no other. A key without a set counts as an "
+                    + "empty set. The keys are not read as one snapshot. Nothing is stored."
+        },
+        footer = "%n--output raw prints the bytes of the elements, each followed by a line feed.")
+public final class CombineCommand extends ConsoleCommand {
+    /** The operations, by the names that they have in the API. */
+    private enum Combination {
+        UNION,
+        INTERSECTION,
+        DIFFERENCE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Parameters(index = "0", paramLabel = "OPERATION", description = "One of: ${COMPLETION-CANDIDATES}.")
+    private Combination operation = Combination.UNION;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "KEY",
+            description = "Up to 100 keys, as text unless --raw-key is given.")
+    private List<String> keys = new ArrayList<>();
+
+    @Mixin
+    private KeyForm writing = new KeyForm();
+
+    @Option(names = "--remove-wins", description = "Use the remove-wins sets of the keys, not their add-wins sets.")
+    private boolean removeWins;
+
+    @Mixin
+    private CallOptions options = new CallOptions();
+
+    @Override
+    public Integer call() throws CallFailed {
+        CombineSetsRequest.Builder request = CombineSetsRequest.newBuilder()
+                .setOperation(SetOperation.valueOf(operation.name()))
+                .setConsistency(options.consistency())
+                .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
+        for (String key : keys) {
+            request.addSets(
+                    SetOperand.newBuilder().setRawKey(writing.bytes(key)).setRemoveWins(removeWins));
+        }
+        try (Client client = options.open()) {
+            show(client.read(ReplicationServiceGrpc.getCombineSetsMethod(), request.build()));
+        }
+        return ExitCode.OK;
+    }
+
+    private void show(CombineSetsResponse response) {
+        List<ByteString> elements =
+                new ArrayList<>(response.getSet().getElementsList().asByteStringList());
+        elements.addAll(response.getSet().getRawElementsList());
+        switch (options.form()) {
+            case JSON -> console.out().println(Json.of(response));
+            case RAW ->
+                elements.forEach(element -> {
+                    console.bytes().writeBytes(element.toByteArray());
+                    console.bytes().write('\n');
+                });
+            case TABLE -> elements.forEach(element -> console.out().println(DisplayText.line(element)));
+        }
+    }
+}

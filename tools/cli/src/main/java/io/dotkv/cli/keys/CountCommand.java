@@ -1,0 +1,71 @@
+package io.dotkv.cli.keys;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.KeyProgress;
+import io.dotkv.cli.option.PrefixOption;
+import io.dotkv.cli.option.StrictOption;
+import io.dotkv.cli.transfer.KeyScan;
+import io.dotkv.cli.transfer.StrictKeyScan;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.replication.v1.Form;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv count}. */
+@Command(
+        name = "count",
+        description = {
+            "Counts the keys of the whole cluster, by plain values and data types.",
+            "It reads all keys page by page. The pages are not one consistent snapshot.",
+            "Strict keys are counted only with --strict."
+        },
+        footer = "%n--output raw prints the number only, without separators.")
+public final class CountCommand extends ConsoleCommand {
+    @Mixin
+    private StrictOption strict = new StrictOption();
+
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
+
+    @Mixin
+    private RangeOptions range = new RangeOptions();
+
+    @Option(
+            names = "--limit",
+            paramLabel = "COUNT",
+            description = "Stop counting at this number. Default: 0, no limit.")
+    private long limit;
+
+    @Mixin
+    private CallOptions options = new CallOptions();
+
+    @Override
+    public Integer call() throws CallFailed {
+        refuse(limit < 0, "--limit is 0 or more, not " + limit);
+        try (Client client = options.open()) {
+            long keys;
+            try (KeyProgress progress = new KeyProgress(console, "counted")) {
+                long most = limit == 0 ? Long.MAX_VALUE : limit;
+                keys = strict.isGiven()
+                        ? new StrictKeyScan(client, prefix.bytes()).count(most, progress::show)
+                        : new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW)
+                                .within(range.start(), range.end(), false)
+                                .count(most, progress::show);
+            }
+            switch (options.form()) {
+                case JSON -> console.out().println(Json.of((Object) Map.of("keys", keys)));
+                case RAW -> console.out().println(keys);
+                case TABLE -> console.out().println(DisplayText.count(keys, "key", "keys"));
+            }
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,171 @@
+package io.dotkv.cli.keys;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.Output;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UnknownWrite;
+import io.dotkv.cli.format.WriteCommand;
+import io.dotkv.cli.option.KeyForm;
+import io.dotkv.cli.option.NonEmptyText;
+import io.dotkv.cli.option.ValueArgument;
+import io.dotkv.cli.option.WriteOptions;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.replication.v1.PutRequest;
+import io.dotkv.proto.replication.v1.PutResponse;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv put}. */
+@Command(
+        name = "put",
+        description = {
+            "Writes a value under a key.",
+            "Without a context it replaces every value that the coordinating replica has seen. With a context it "
+                    + "replaces exactly the values that the context covers; concurrent values stay as siblings.",
+            "Several keys are not written atomically: each succeeds or fails alone."
+        },
+        footer = "%n--output raw prints the context of the written value.",
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE,
+            ExitCode.LINE_UNKNOWN_OUTCOME,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL,
+            ExitCode.LINE_CONDITION_FAILED
+        })
+public final class PutCommand extends WriteCommand {
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "KEY VALUE",
+            description = "Keys and their values, as text. The value - of a single key is read from standard input. "
+                    + "(Use -- before a value that starts with a dash.)")
+    private List<String> words = new ArrayList<>();
+
+    @Option(
+            names = "--pairs",
+            paramLabel = "FILE",
+            description = "Read a key, a tab and a value from each line of this file; - for standard input.")
+    private @Nullable Path pairFile;
+
+    @Mixin
+    private KeyForm writing = new KeyForm();
+
+    @Mixin
+    private ValueArgument source = new ValueArgument();
+
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            converter = NonEmptyText.class,
+            description = "A context from an earlier response for this key.")
+    private String context = "";
+
+    @Option(
+            names = "--if-absent",
+            description = "Only if the replicas that are asked have no value. Concurrent puts can both succeed; for a "
+                    + "compare-and-set use dotkv strict put.")
+    private boolean ifAbsent;
+
+    @Option(names = "--if-found", description = "Only if they have a value. As uncertain as --if-absent.")
+    private boolean ifFound;
+
+    @Option(
+            names = "--if-context",
+            description = "Only if --context covers all their values. As uncertain as --if-absent.")
+    private boolean ifContext;
+
+    @Mixin
+    private ExpiryOptions expiry = new ExpiryOptions();
+
+    @Mixin
+    private WriteOptions write = new WriteOptions();
+
+    @Mixin
+    private CallOptions options = new CallOptions();
+
+    @Override
+    public Integer call() throws CallFailed, UnknownWrite, IOException {
+        refuse(words.isEmpty() == (pairFile == null), "give either KEY VALUE or --pairs FILE");
+        if (pairFile != null || words.size() > 2) {
+            return putMany();
+        }
+        ByteString bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
+        PutRequest request = request(new BatchItem(writing.bytes(words.getFirst()), bytes), write.requestId());
+        try (Client client = options.open()) {
+            PutResponse response = write.call(client, ReplicationServiceGrpc.getPutMethod(), request);
+            if (response.getConditionFailed()) {
+                return conditionFailed(response);
+            }
+            show(response);
+        }
+        return ExitCode.OK;
+    }
+
+    private int putMany() throws CallFailed, IOException {
+        refuse(!context.isEmpty() || source.isGiven(), "--context and --file apply to one key");
+        List<BatchItem> items = pairFile == null
+                ? BatchItem.ofPairs(words, writing)
+                : BatchItem.readPairs(pairFile, console.in(), writing, console::say);
+        return new ManyKeys(console, options).put(items, this::request, write);
+    }
+
+    private PutRequest request(BatchItem item, String requestId) {
+        PutRequest.Builder request = PutRequest.newBuilder()
+                .setRawKey(item.key())
+                .setRawValue(item.value())
+                .setContext(context)
+                .setConsistency(options.consistency())
+                .setIfAbsent(ifAbsent)
+                .setIfFound(ifFound)
+                .setIfContext(ifContext)
+                .setRequestId(requestId);
+        expiry.set(request::setTtl, request::setExpiresAt);
+        if (write.isSloppy()) {
+            request.setSloppy(true);
+        }
+        return request.build();
+    }
+
+    private void show(PutResponse response) {
+        switch (options.form()) {
+            case JSON -> console.out().println(Json.of(response));
+            case RAW -> console.out().println(response.getContext());
+            case TABLE ->
+                new Table()
+                        .row("stored", DisplayText.line(words.getFirst()))
+                        .row("on", WriteOptions.nodes(response.getAcknowledgedByList(), response.getFallbacksList()))
+                        .row("replaced", DisplayText.count(response.getReplaced(), "value", "values"))
+                        .row("context", response.getContext())
+                        .printTo(console.out());
+        }
+    }
+
+    private int conditionFailed(PutResponse response) {
+        console.say("the condition does not hold; nothing was written.");
+        if (options.form() == Output.JSON) {
+            show(response);
+        } else if (options.form() == Output.TABLE && response.hasCurrent()) {
+            Table table = new Table();
+            response.getCurrent()
+                    .getValuesList()
+                    .forEach(value -> table.row("value", DisplayText.text(DisplayText.bytes(value))));
+            table.row("context", response.getCurrent().getContext()).printTo(console.out());
+        }
+        return ExitCode.CONDITION_FAILED;
+    }
+}

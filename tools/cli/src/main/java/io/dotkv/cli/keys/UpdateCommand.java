@@ -1,0 +1,126 @@
+package io.dotkv.cli.keys;
+
+import static io.dotkv.cli.format.UsageException.refuse;
+
+import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.Table;
+import io.dotkv.cli.format.UnknownWrite;
+import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.format.WriteCommand;
+import io.dotkv.cli.option.KeyArgument;
+import io.dotkv.cli.option.WriteOptions;
+import io.dotkv.cli.transfer.ContentChanges;
+import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
+import io.dotkv.proto.replication.v1.FieldChange;
+import io.dotkv.proto.replication.v1.MapChange;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.replication.v1.UpdateRequest;
+import io.dotkv.proto.replication.v1.UpdateResponse;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv update}. */
+@Command(
+        name = "update",
+        description = {
+            "Changes a counter, set, flag, register or map under a key. Concurrent changes merge by the "
+                    + "rules of the type; several types can exist under one key.",
+            "counter             add [AMOUNT], reset",
+            "set                 add ELEMENT..., remove ELEMENT..., clear",
+            "remove-wins-set     the same; a removal wins over a concurrent addition",
+            "flag                enable, disable, reset; initially off, enabling wins",
+            "disable-wins-flag   the same; initially on, disabling wins",
+            "last-write          put VALUE, clear; the latest value wins",
+            "register            put VALUE, clear; in a map field only (for a key, use put)",
+            "map                 remove FIELD..., clear; use --field to change the content of a field"
+        },
+        footer = {
+            "%nFor example:  dotkv update views counter add 5",
+            "              dotkv update cart:42 set add apples pears",
+            "              dotkv update user:7 counter add 1 --field visits",
+            "--output raw prints the request id of the update."
+        })
+public final class UpdateCommand extends WriteCommand {
+    @Mixin
+    private KeyArgument key = new KeyArgument();
+
+    @Parameters(index = "1", paramLabel = "TYPE", description = "One of: ${COMPLETION-CANDIDATES}.")
+    private UpdateArguments.Type type = UpdateArguments.Type.COUNTER;
+
+    @Parameters(index = "2", paramLabel = "ACTION", description = "One of: ${COMPLETION-CANDIDATES}.")
+    private UpdateArguments.Action action = UpdateArguments.Action.ADD;
+
+    @Parameters(
+            index = "3..*",
+            paramLabel = "VALUE",
+            description = "An amount, elements, fields or a value. (Use -- before one that starts with a dash.)")
+    private List<String> values = new ArrayList<>();
+
+    @Option(
+            names = "--field",
+            paramLabel = "NAME",
+            description = "The map field to change. Repeat it for nested maps, outermost first.")
+    private List<String> fields = new ArrayList<>();
+
+    @Mixin
+    private ExpiryOptions expiry = new ExpiryOptions();
+
+    @Mixin
+    private WriteOptions write = new WriteOptions();
+
+    @Mixin
+    private CallOptions options = new CallOptions();
+
+    @Override
+    public Integer call() throws CallFailed, UnknownWrite {
+        UpdateRequest request = request();
+        try (Client client = options.open()) {
+            show(write.call(client, ReplicationServiceGrpc.getUpdateMethod(), request));
+        }
+        return ExitCode.OK;
+    }
+
+    private UpdateRequest request() {
+        refuse(
+                type == UpdateArguments.Type.REGISTER && fields.isEmpty(),
+                "the register of a key is its plain value: write it with dotkv put, or use --field");
+        FieldChange change;
+        try {
+            change = new UpdateArguments(type, action, values).message();
+        } catch (IllegalArgumentException unfit) {
+            throw new UsageException(String.valueOf(unfit.getMessage()));
+        }
+        for (String field : fields.reversed()) {
+            change = FieldChange.newBuilder()
+                    .setMap(MapChange.newBuilder().putFields(field, change))
+                    .build();
+        }
+        UpdateRequest.Builder request = ContentChanges.updateOf(change)
+                .setRawKey(key.bytes())
+                .setConsistency(options.consistency())
+                .setRequestId(write.requestId());
+        expiry.set(request::setTtl, request::setExpiresAt);
+        if (write.isSloppy()) {
+            request.setSloppy(true);
+        }
+        return request.build();
+    }
+
+    private void show(UpdateResponse response) {
+        switch (options.form()) {
+            case JSON -> console.out().println(Json.of(response));
+            case RAW -> console.out().println(response.getRequestId());
+            case TABLE ->
+                new Table()
+                        .row("updated", key.toString())
+                        .row("on", WriteOptions.nodes(response.getAcknowledgedByList(), response.getFallbacksList()))
+                        .printTo(console.out());
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.dotkv.cli.transfer;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads the entries on the lines of one input, and warns of what may be meant otherwise. Not thread-safe. */
+final class EntryReader {
+    private static final ByteString RETURN = ByteString.copyFromUtf8("\r");
+
+    private final Format format;
+    private final boolean keepsReturns;
+    private final Consumer<String> warn;
+    private final TsvWarnings warnings;
+    private boolean toldReturn;
+
+    /** @param keepsReturns whether a carriage return at the end of a line of tsv belongs to the value */
+    EntryReader(Format format, boolean keepsReturns, Consumer<String> warn) {
+        this.format = format;
+        this.keepsReturns = keepsReturns;
+        this.warn = warn;
+        this.warnings = new TsvWarnings(warn);
+    }
+
+    /** Nothing for an empty line. */
+    Optional<DumpEntry> read(Lines.Line line) throws BadLine {
+        ByteString bytes = line.bytes();
+        if (TextInput.isEmptyLine(bytes)) {
+            return Optional.empty();
+        } else if (format != Format.TSV) {
+            return Optional.of(format.read(bytes));
+        }
+        boolean dropsReturn = !keepsReturns && bytes.endsWith(RETURN);
+        DumpEntry entry = format.read(dropsReturn ? bytes.substring(0, bytes.size() - 1) : bytes);
+        if (dropsReturn && !toldReturn) {
+            toldReturn = true;
+            warn.accept("warning: line " + line.number() + " ends with a carriage return, which is taken as part of the"
+                    + " line break. If it belongs to the value, as in a dump, load the file with --keep-cr.");
+        }
+        warnings.look(line.number(), entry.key(), entry.plainValues().getFirst());
+        return Optional.of(entry);
+    }
+}

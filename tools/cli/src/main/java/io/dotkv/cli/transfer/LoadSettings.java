@@ -1,0 +1,28 @@
+package io.dotkv.cli.transfer;
+
+import io.dotkv.proto.replication.v1.Consistency;
+import java.time.Duration;
+
+/**
+ * The settings of a load.
+ *
+ * @param format how entries are written
+ * @param keepsReturns whether a carriage return at the end of a line of tsv belongs to the value
+ * @param fromLine the first line to load, from 1; those before it are passed over
+ * @param dryRun whether lines are only read and checked, and nothing is sent
+ * @param isStrict whether entries become strict keys
+ * @param consistency how many replicas must have stored each entry
+ * @param inFlight how many entries wait for an answer at once; each is held in memory
+ * @param attempt for how long one try of one operation may take
+ * @param patience for how long one operation is tried again before its entry counts as failed
+ */
+public record LoadSettings(
+        Format format,
+        boolean keepsReturns,
+        long fromLine,
+        boolean dryRun,
+        boolean isStrict,
+        Consistency consistency,
+        int inFlight,
+        Duration attempt,
+        Duration patience) {}
