@@ -21,8 +21,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -68,61 +66,58 @@ public record BatchMethod<Q, B, A, R>(
                             .map(one -> result(from, Kind.WRITE, one.hasDelete(), one.getDelete(), one.getFailure()))
                             .toList());
 
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
     /**
-     * Sends the requests and returns their results in order. Failed ones are sent again by the rules of {@link Client}:
-     * to the same endpoint while that makes progress, then to the next one.
+     * Sends the requests and returns their results in order. Failed ones are sent again: to the same endpoint while
+     * that makes progress, then to the next one.
      *
      * @param untilKnown whether to retry until the timeout, also after an unknown outcome
      */
     public List<KeyResult<R>> call(Client client, List<Q> requests, boolean untilKnown) {
+        RetryPolicy policy = untilKnown ? RetryPolicy.BATCH_UNTIL_KNOWN : RetryPolicy.BATCH;
         long deadline = client.deadline();
         Map<Integer, KeyResult<R>> results = new TreeMap<>();
-        List<Integer> pending = IntStream.range(0, requests.size()).boxed().toList();
-        int endpoint = 0;
-        do {
-            List<KeyResult<R>> answers = attempt(
-                    client, endpoint, pending.stream().map(requests::get).toList(), deadline);
-            List<Integer> again = new ArrayList<>();
-            for (int index = 0; index < pending.size(); index++) {
-                results.merge(pending.get(index), answers.get(index), this::combine);
-                if (answers.get(index) instanceof KeyResult.Failed<R>(CallFailed failure)
-                        && isRetried(failure, untilKnown)) {
-                    again.add(pending.get(index));
+        List<Integer> pending =
+                new ArrayList<>(IntStream.range(0, requests.size()).boxed().toList());
+        try {
+            client.retry(policy, (endpoint, _) -> {
+                while (!pending.isEmpty()) {
+                    List<Q> sent = pending.stream().map(requests::get).toList();
+                    note(attempt(client, endpoint, sent, deadline), policy, pending, results);
                 }
-            }
-            if (again.size() == pending.size()) {
-                endpoint++;
-            }
-            if (untilKnown && endpoint == client.endpoints().size()) {
-                LockSupport.parkNanos(PAUSE_NANOS);
-                endpoint = 0;
-            }
-            pending = again;
-        } while (!pending.isEmpty() && endpoint < client.endpoints().size() && deadline - System.nanoTime() > 0);
+                return results;
+            });
+        } catch (CallFailed ofOneKey) {
+            // Each key has its own failure among the results.
+        }
         return List.copyOf(results.values());
     }
 
-    private List<KeyResult<R>> attempt(Client client, int index, List<Q> requests, long deadline) {
-        Endpoint endpoint = client.endpoints().get(index);
-        long patience =
-                Math.max(1, deadline - System.nanoTime()) / (client.endpoints().size() - index);
+    private List<KeyResult<R>> attempt(Client client, Endpoint endpoint, List<Q> requests, long deadline) {
         try {
             return unpack.apply(
-                    endpoint, client.attempt(kind, endpoint, rpc, pack.apply(requests), deadline, patience));
+                    endpoint,
+                    client.attempt(
+                            kind, endpoint, rpc, pack.apply(requests), deadline, client.share(endpoint, deadline)));
         } catch (CallFailed failure) {
             return Collections.nCopies(requests.size(), new KeyResult.Failed<>(failure));
         }
     }
 
-    private boolean isRetried(CallFailed failure, boolean untilKnown) {
-        return switch (failure.verdict()) {
-            case NOT_APPLIED -> true;
-            case UNKNOWN_OUTCOME -> untilKnown;
-            case REFUSED -> failure.isNotOffered() || failure.reason().equals("ANSWER_TOO_LARGE");
-            case INTERNAL -> kind == Kind.READ;
-        };
+    /** Takes the answers to the pending requests. Those that may be retried stay pending; if all do, it fails. */
+    private void note(
+            List<KeyResult<R>> answers, RetryPolicy policy, List<Integer> pending, Map<Integer, KeyResult<R>> results)
+            throws CallFailed {
+        List<Integer> sent = List.copyOf(pending);
+        pending.clear();
+        for (int index = 0; index < sent.size(); index++) {
+            results.merge(sent.get(index), answers.get(index), this::combine);
+            if (answers.get(index) instanceof KeyResult.Failed<R>(CallFailed failure) && policy.passesOver(failure)) {
+                pending.add(sent.get(index));
+            }
+        }
+        if (pending.size() == sent.size() && answers.getFirst() instanceof KeyResult.Failed<R>(CallFailed first)) {
+            throw first;
+        }
     }
 
     /** Only a success makes an unknown outcome known. */

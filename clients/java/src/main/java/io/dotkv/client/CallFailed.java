@@ -30,6 +30,7 @@ public final class CallFailed extends Exception {
     }
 
     private final transient Endpoint endpoint;
+    private final Kind kind;
     private final Status.Code code;
     private final boolean sent;
     private final RetryDecision verdict;
@@ -37,6 +38,7 @@ public final class CallFailed extends Exception {
 
     private CallFailed(
             Endpoint endpoint,
+            Kind kind,
             Status status,
             boolean sent,
             RetryDecision verdict,
@@ -44,6 +46,7 @@ public final class CallFailed extends Exception {
             String sentence) {
         super(sentence, status.getCause(), false, false);
         this.endpoint = endpoint;
+        this.kind = kind;
         this.code = status.getCode();
         this.sent = sent;
         this.verdict = verdict;
@@ -80,7 +83,7 @@ public final class CallFailed extends Exception {
     private static CallFailed of(Endpoint endpoint, Kind kind, boolean sent, Status status, FailureDetails details) {
         RetryDecision verdict = verdict(kind, sent, status.getCode(), details);
         String sentence = details.explained() ? said(endpoint, status) : guess(endpoint, sent, status);
-        return new CallFailed(endpoint, status, sent, verdict, details, sentence);
+        return new CallFailed(endpoint, kind, status, sent, verdict, details, sentence);
     }
 
     private static RetryDecision verdict(Kind kind, boolean sent, Status.Code code, FailureDetails details) {
@@ -169,7 +172,8 @@ public final class CallFailed extends Exception {
     }
 
     private CallFailed with(RetryDecision decision, String sentence) {
-        return new CallFailed(endpoint, Status.fromCode(code).withCause(getCause()), sent, decision, details, sentence);
+        return new CallFailed(
+                endpoint, kind, Status.fromCode(code).withCause(getCause()), sent, decision, details, sentence);
     }
 
     /** Whether the machine answered that nothing listens at this address: the surest sign that the node is down. */
@@ -181,6 +185,17 @@ public final class CallFailed extends Exception {
     /** Whether the node does not know the call: surely not applied, and another node may know it. */
     boolean isNotOffered() {
         return code == Status.Code.UNIMPLEMENTED;
+    }
+
+    /** Whether another node may succeed, and asking it cannot apply a write a second time. */
+    boolean mayGoElsewhere() {
+        return verdict == RetryDecision.NOT_APPLIED
+                || isNotOffered()
+                || (kind == Kind.READ && verdict == RetryDecision.INTERNAL);
+    }
+
+    boolean isOfEndedLease() {
+        return reason().equals("LEASE_NOT_FOUND");
     }
 
     boolean sent() {
@@ -203,11 +218,6 @@ public final class CallFailed extends Exception {
     /** What it means for the caller. */
     public RetryDecision verdict() {
         return verdict;
-    }
-
-    /** What is known of a failed write, when the node said it. */
-    public Optional<WriteOutcome> outcome() {
-        return details.outcome();
     }
 
     /** How long the node asks to wait before a retry. */

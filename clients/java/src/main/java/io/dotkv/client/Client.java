@@ -6,20 +6,19 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes single calls to a cluster through several endpoints, in the given order.
  *
- * <p>The next endpoint is tried when the call was surely not applied, and for reads whenever the node failed. A write
- * whose outcome is unknown is given up, or, when asked for, tried again until the time is over: the caller has put a
- * request id into it, which makes all tries one write. A refusal is final, except of a node that does not offer the
- * call at all: it may have other layers, or be something else.
+ * <p>Each method names a {@link RetryPolicy}, which says when the next endpoint is tried. A write whose outcome is
+ * unknown is given up, or, when asked for, tried again until the time is over: the caller has put a request id into it,
+ * which makes all tries one write.
  *
  * <p>An endpoint that does not take the call soon is passed over while others are left; a write that it took keeps all
  * the time there is.
@@ -27,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread; calls block.
  */
 public final class Client implements AutoCloseable {
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BRIEF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Channels channels;
     private final List<Endpoint> endpoints;
     private final Duration timeout;
+    private final AtomicInteger turn = new AtomicInteger();
     private final @Nullable CallTraces traces = CallTraces.CURRENT.isBound() ? CallTraces.CURRENT.get() : null;
 
     /** A client of a cluster; the timeout holds for each call with all its tries. */
@@ -52,45 +51,47 @@ public final class Client implements AutoCloseable {
 
     /** Makes a call that changes nothing. */
     public <Q, R> R read(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return round(Kind.READ, method, request, deadline(), 0);
+        return call(RetryPolicy.ONCE, Kind.READ, method, request, 0);
     }
 
     /** Makes a call that changes something: at most once. */
     public <Q, R> R write(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return round(Kind.WRITE, method, request, deadline(), 0);
+        return call(RetryPolicy.ONCE, Kind.WRITE, method, request, 0);
     }
 
     /** Makes a call that changes something, again and again until it succeeds, is refused or the time is over. */
     public <Q, R> R writeUntilKnown(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return untilKnown(Kind.WRITE, method, request, 0);
+        return call(RetryPolicy.UNTIL_KNOWN, Kind.WRITE, method, request, 0);
     }
 
     /** The same for a call that does no harm when it is done twice, so that a silent node can be passed over. */
     public <Q, R> R repeat(MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        return untilKnown(Kind.READ, method, request, 0);
+        return call(RetryPolicy.UNTIL_KNOWN, Kind.READ, method, request, 0);
     }
 
     /** The same for a call that a node may hold for so long before it answers, which is added to the timeout. */
     public <Q, R> R await(MethodDescriptor<Q, R> method, Q request, Duration held) throws CallFailed {
-        return untilKnown(Kind.READ, method, request, held.toNanos());
+        return call(RetryPolicy.UNTIL_KNOWN, Kind.READ, method, request, held.toNanos());
     }
 
-    private <Q, R> R untilKnown(Kind kind, MethodDescriptor<Q, R> method, Q request, long heldNanos) throws CallFailed {
+    private <Q, R> R call(RetryPolicy policy, Kind kind, MethodDescriptor<Q, R> method, Q request, long heldNanos)
+            throws CallFailed {
         long deadline = deadline();
-        boolean everUnknown = false;
-        for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
-            try {
-                return round(kind, method, request, deadline, heldNanos);
-            } catch (CallFailed failure) {
-                everUnknown |= failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
-                boolean again = failure.verdict() == RetryDecision.NOT_APPLIED
-                        || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
-                if (!again || deadline - System.nanoTime() <= pause) {
-                    throw everUnknown ? failure.withUnknownOutcome() : failure;
-                }
-                LockSupport.parkNanos(pause);
-            }
-        }
+        return retry(
+                policy,
+                (endpoint, _) -> attempt(
+                        kind, endpoint, method, request, deadline + heldNanos, share(endpoint, deadline) + heldNanos));
+    }
+
+    /**
+     * Repeats a part of a backup or restore through an outage. All parts use the endpoint that has worked last.
+     *
+     * @param patience for how long after its first failure
+     * @param retrying is told of each failure that another attempt follows
+     */
+    public <T, E extends Exception> T transfer(
+            Duration patience, Attempts.Attempt<T, E> part, Consumer<CallFailed> retrying) throws CallFailed, E {
+        return attempts(RetryPolicy.TRANSFER, patience).run(part, retrying);
     }
 
     /**
@@ -102,8 +103,7 @@ public final class Client implements AutoCloseable {
      */
     public <Q, R> Optional<CallFailed> follow(MethodDescriptor<Q, R> method, Q request, Predicate<R> wantsMore)
             throws CallFailed {
-        CallFailed told = null;
-        for (Endpoint endpoint : endpoints) {
+        return retry(RetryPolicy.ONCE, (endpoint, _) -> {
             Following<Q, R> following = new Following<>(channels, endpoint, method, timeout);
             try {
                 following.run(request, wantsMore, false);
@@ -112,15 +112,9 @@ public final class Client implements AutoCloseable {
                 if (following.hasAnswered()) {
                     return Optional.of(failure);
                 }
-                if (failure.verdict() == RetryDecision.REFUSED && !failure.isNotOffered()) {
-                    throw failure;
-                }
-                told = whatSaysMore(told, failure);
+                throw failure;
             }
-        }
-        throw endpoints.size() == 1 || Objects.requireNonNull(told).sent()
-                ? Objects.requireNonNull(told)
-                : told.atAll(endpoints);
+        });
     }
 
     /**
@@ -138,44 +132,22 @@ public final class Client implements AutoCloseable {
 
     /** The same with a second at most, for a node that is believed to be down. */
     public <Q, R> R readBrieflyAt(Endpoint endpoint, MethodDescriptor<Q, R> method, Q request) throws CallFailed {
-        long nanos = Math.min(timeout.toNanos(), LONGEST_PAUSE_NANOS);
+        long nanos = Math.min(timeout.toNanos(), BRIEF_NANOS);
         return attempt(Kind.READ, endpoint, method, request, System.nanoTime() + nanos, nanos);
     }
 
-    private <Q, R> R round(Kind kind, MethodDescriptor<Q, R> method, Q request, long deadline, long heldNanos)
-            throws CallFailed {
-        CallFailed told = null;
-        for (int index = 0; ; index++) {
-            int remaining = endpoints.size() - index;
-            long patience = heldNanos + Math.max(1, deadline - System.nanoTime()) / remaining;
-            try {
-                return attempt(kind, endpoints.get(index), method, request, deadline + heldNanos, patience);
-            } catch (CallFailed failure) {
-                told = whatSaysMore(told, failure);
-                boolean next = failure.verdict() == RetryDecision.NOT_APPLIED
-                        || failure.isNotOffered()
-                        || (kind == Kind.READ && failure.verdict() == RetryDecision.INTERNAL);
-                if (!next) {
-                    throw failure;
-                }
-                if (remaining == 1) {
-                    throw told.sent() || index == 0 ? told : told.atAll(endpoints);
-                }
-            }
-        }
+    /** Makes attempts within the timeout. */
+    <T> T retry(RetryPolicy policy, Attempts.Attempt<T, RuntimeException> attempt) throws CallFailed {
+        return attempts(policy, timeout).run(attempt, _ -> {});
     }
 
-    /**
-     * Of several failures, the first that a node told itself says most, and that a node does not offer the call says
-     * least.
-     */
-    private static CallFailed whatSaysMore(@Nullable CallFailed told, CallFailed failure) {
-        if (told == null) {
-            return failure;
-        }
-        boolean more =
-                told.isNotOffered() == failure.isNotOffered() ? failure.sent() && !told.sent() : told.isNotOffered();
-        return more ? failure : told;
+    Attempts attempts(RetryPolicy policy, Duration patience) {
+        return new Attempts(policy, endpoints, turn, patience, System.nanoTime());
+    }
+
+    /** The part of the time that is left which an endpoint gets, so that those after it get as much. */
+    long share(Endpoint endpoint, long deadline) {
+        return Math.max(1, deadline - System.nanoTime()) / (endpoints.size() - endpoints.indexOf(endpoint));
     }
 
     <Q, R> R attempt(

@@ -59,7 +59,7 @@ final class BackupCreateCommand extends ConsoleCommand {
         UsageException.refuse(isTar && isIncremental, "--incremental needs a folder; a tar file gets one full backup");
         BackupStore.Backup backup;
         try (BackupProgress progress = new BackupProgress(console);
-                BackupClient calls = transfer.open(progress)) {
+                BackupTransfer calls = transfer.open(progress)) {
             BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
             backup = isTar ? writer.toTar(path) : writer.toFolder(path);
             record(calls, backup);
@@ -83,7 +83,7 @@ final class BackupCreateCommand extends ConsoleCommand {
         return ExitCode.OK;
     }
 
-    private void record(BackupClient calls, BackupStore.Backup backup) {
+    private void record(BackupTransfer calls, BackupStore.Backup backup) {
         try {
             calls.record(backup);
         } catch (CallFailed failure) {

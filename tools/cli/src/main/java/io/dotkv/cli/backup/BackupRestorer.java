@@ -23,13 +23,13 @@ public final class BackupRestorer {
     private static final int BATCH_BYTES = 1 << 20;
     private static final ByteString RESERVED = ByteString.copyFrom(Key.RESERVED.array());
 
-    private final BackupClient calls;
+    private final BackupTransfer calls;
     private final BackupChain chain;
     private final RestoreSpec spec;
     private final RestoreRowsResponse.Builder total = RestoreRowsResponse.newBuilder();
     private int largestRowBytes;
 
-    public BackupRestorer(BackupClient calls, BackupChain chain, RestoreSpec spec) {
+    BackupRestorer(BackupTransfer calls, BackupChain chain, RestoreSpec spec) {
         this.calls = calls;
         this.chain = chain;
         this.spec = spec;

@@ -55,9 +55,9 @@ final class BackupShowCommand extends ConsoleCommand {
                     Integer.toString(number),
                     partition.getSnapshot().getNode(),
                     DisplayText.time(partition.getSnapshot().getTime()),
-                    BackupTable.number(partition.getRows()),
-                    BackupTable.number(partition.getStored()),
-                    BackupTable.number(partition.getDeleted()),
+                    DisplayText.number(partition.getRows()),
+                    DisplayText.number(partition.getStored()),
+                    DisplayText.number(partition.getDeleted()),
                     DisplayText.size(partition.getSizeBytes()));
         }
         table.printTo(console.out());

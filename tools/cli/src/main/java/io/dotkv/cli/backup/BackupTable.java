@@ -7,7 +7,6 @@ import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Table;
 import io.dotkv.proto.backup.v1.PartitionManifest;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Prints backups, one on each line. The raw form is the number. */
@@ -25,9 +24,9 @@ final class BackupTable {
                             Integer.toString(backup.number()),
                             kind(backup),
                             DisplayText.time(backup.manifest().getStarted()),
-                            number(backup.sum(PartitionManifest::getRows)),
-                            number(backup.sum(PartitionManifest::getStored)),
-                            number(backup.sum(PartitionManifest::getDeleted)),
+                            DisplayText.number(backup.sum(PartitionManifest::getRows)),
+                            DisplayText.number(backup.sum(PartitionManifest::getStored)),
+                            DisplayText.number(backup.sum(PartitionManifest::getDeleted)),
                             DisplayText.size(backup.sum(PartitionManifest::getSizeBytes)));
                 }
                 table.printTo(console.out());
@@ -48,9 +47,5 @@ final class BackupTable {
 
     static String kind(BackupStore.Backup backup) {
         return backup.manifest().getParentId().isEmpty() ? "full" : "incremental";
-    }
-
-    static String number(long number) {
-        return String.format(Locale.ROOT, "%,d", number);
     }
 }

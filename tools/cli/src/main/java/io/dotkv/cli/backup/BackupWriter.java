@@ -37,7 +37,7 @@ public final class BackupWriter {
     private static final String STARTED = "started.json";
     private static final int PARTITIONS_AT_ONCE = 2;
 
-    private final BackupClient calls;
+    private final BackupTransfer calls;
     private final boolean isIncremental;
     private final boolean resumes;
 
@@ -45,7 +45,7 @@ public final class BackupWriter {
      * @param isIncremental whether a new backup continues the newest one, if there is one
      * @param resumes whether an incomplete backup is finished, and not discarded
      */
-    public BackupWriter(BackupClient calls, boolean isIncremental, boolean resumes) {
+    BackupWriter(BackupTransfer calls, boolean isIncremental, boolean resumes) {
         this.calls = calls;
         this.isIncremental = isIncremental;
         this.resumes = resumes;

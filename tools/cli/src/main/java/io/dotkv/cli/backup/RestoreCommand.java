@@ -112,7 +112,7 @@ public final class RestoreCommand extends ConsoleCommand {
         RestoreRowsResponse total;
         int users;
         try (BackupProgress progress = new BackupProgress(console);
-                BackupClient calls = transfer.open(progress)) {
+                BackupTransfer calls = transfer.open(progress)) {
             if (withUsers) {
                 var _ = UserRestore.plan(calls.client(), manifest.getPolicy());
             }
@@ -160,7 +160,7 @@ public final class RestoreCommand extends ConsoleCommand {
     }
 
     private void warn() {
-        console.say("sequences skip " + BackupTable.number(sequenceGap)
+        console.say("sequences skip " + DisplayText.number(sequenceGap)
                 + " numbers (--sequence-gap). One that gave out more after the backup repeats numbers.");
         console.say("fencing tokens of locks continue above the old ones. Versions of strict keys begin again.");
         console.say("tokens, leases, locks, consumer groups and the history are not restored."
@@ -177,7 +177,7 @@ public final class RestoreCommand extends ConsoleCommand {
                 console.out().println(Json.of(fields));
             }
             case TABLE -> {
-                Table table = new Table().row("written", BackupTable.number(total.getWritten()));
+                Table table = new Table().row("written", DisplayText.number(total.getWritten()));
                 row(table, "equal", total.getEqual(), "were there already");
                 row(table, "kept", total.getKept(), "have other contents; --mode overwrite replaces them");
                 row(table, "expired", total.getExpired(), "were skipped");
@@ -192,7 +192,7 @@ public final class RestoreCommand extends ConsoleCommand {
 
     private static void row(Table table, String name, long count, String meaning) {
         if (count > 0) {
-            table.row(name, BackupTable.number(count), meaning);
+            table.row(name, DisplayText.number(count), meaning);
         }
     }
 }

@@ -2,8 +2,8 @@ package io.dotkv.cli.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
+import io.dotkv.client.Attempts;
 import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
 import io.dotkv.client.Endpoint;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotWriter {
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private final BackupClient calls;
+    private final BackupTransfer calls;
     private final String clusterId;
     private final @Nullable BackupChain parents;
 
     /** @param parents the chain that the backup continues; null for a full backup */
-    SnapshotWriter(BackupClient calls, String clusterId, @Nullable BackupChain parents) {
+    SnapshotWriter(BackupTransfer calls, String clusterId, @Nullable BackupChain parents) {
         this.calls = calls;
         this.clusterId = clusterId;
         this.parents = parents;
@@ -48,8 +48,8 @@ final class SnapshotWriter {
                     .getSnapshot()
                     .getClock());
         }
-        BackupClient.Attempt<Optional<PartitionManifest>> attempt = (client, endpoint, failures) ->
-                copy(client, endpoint, request.setAttempt(failures).build(), path);
+        Attempts.Attempt<Optional<PartitionManifest>, IOException> attempt = (endpoint, failures) ->
+                copy(endpoint, request.setAttempt(failures).build(), path);
         Optional<PartitionManifest> written = calls.retry(attempt);
         if (written.isEmpty()) {
             request.clearSince();
@@ -59,7 +59,7 @@ final class SnapshotWriter {
     }
 
     /** Empty if an abridged row cannot be completed from the previous backup. */
-    private Optional<PartitionManifest> copy(Client client, Endpoint endpoint, ReadSnapshotRequest request, Path path)
+    private Optional<PartitionManifest> copy(Endpoint endpoint, ReadSnapshotRequest request, Path path)
             throws CallFailed, IOException {
         try (BackupCursor previous =
                         parents == null ? new BackupCursor(List.of()) : parents.rows(request.getPartition());
@@ -69,12 +69,13 @@ final class SnapshotWriter {
             OutputStream out = new BufferedOutputStream(gzip, BUFFER_BYTES);
             DifferenceWriter difference = new DifferenceWriter(previous, out);
             SnapshotEnd.Builder end = SnapshotEnd.newBuilder();
-            client.followAt(
-                    endpoint,
-                    BackupServiceGrpc.getReadSnapshotMethod(),
-                    request,
-                    message -> add(message, difference)
-                            && !end.mergeFrom(message.getEnd()).hasTime());
+            calls.client()
+                    .followAt(
+                            endpoint,
+                            BackupServiceGrpc.getReadSnapshotMethod(),
+                            request,
+                            message -> add(message, difference)
+                                    && !end.mergeFrom(message.getEnd()).hasTime());
             if (!end.hasTime()) {
                 return Optional.empty();
             }

@@ -25,9 +25,9 @@ final class TransferOptions {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    BackupClient open(BackupProgress progress) {
+    BackupTransfer open(BackupProgress progress) {
         UsageException.refuse(rateMib < 0, "--rate-mib is 0 or more, not " + rateMib);
-        return new BackupClient(
+        return new BackupTransfer(
                 client.open(),
                 patience,
                 rateMib == 0 ? Double.POSITIVE_INFINITY : Math.scalb((double) rateMib, 20),

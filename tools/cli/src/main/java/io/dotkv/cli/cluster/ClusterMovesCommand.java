@@ -11,7 +11,6 @@ import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.ClusterSurvey;
-import io.dotkv.cluster.api.state.MoveSettings;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
 import io.dotkv.proto.cluster.v1.ControlMovesResponse;
@@ -132,8 +131,7 @@ final class ClusterMovesCommand extends WriteCommand {
             request.setPaused(action == Action.PAUSE);
         }
         if (megabytes != null) {
-            request.setBytesPerSecond(
-                    Math.max(megabytes * MEGA, megabytes > 0 ? MoveSettings.LOWEST_BYTES_PER_SECOND : 0));
+            request.setBytesPerSecond(megabytes * MEGA);
         }
         return request.build();
     }

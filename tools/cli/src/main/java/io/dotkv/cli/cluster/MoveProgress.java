@@ -85,16 +85,15 @@ record MoveProgress(String node, int partitions, long copied, long total, long m
 
     /** A progress bar with the numbers. */
     String line(int nameWidth) {
-        int full = BAR_WIDTH * percent() / 100;
+
         String left = bytesPerSecond() < 1 || partitions == 0
                 ? ""
                 : ", about " + DisplayText.span((total - copied) * SECOND / bytesPerSecond()) + " left";
         return String.format(
                 Locale.ROOT,
-                "%s  [%s%s] %3d %%  %s of %s, %s joining, %s/s%s",
+                "%s  %s%3d %%  %s of %s, %s joining, %s/s%s",
                 Strings.padEnd(node, nameWidth, ' '),
-                "#".repeat(full),
-                " ".repeat(BAR_WIDTH - full),
+                DisplayText.bar(BAR_WIDTH, percent(), 100),
                 percent(),
                 DisplayText.size(copied),
                 DisplayText.size(total),

@@ -5,6 +5,7 @@ import static io.dotkv.cli.format.UsageException.refuse;
 import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.CallFailed;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,13 +49,11 @@ import picocli.CommandLine.Option;
             "9:damage was found and not all of it was repaired"
         })
 public final class ScrubCommand extends ConsoleCommand {
-    private static final long REDRAW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private static final int MIB = 1 << 20;
 
     private final List<ScrubFinding> findings = new ArrayList<>();
     private @Nullable ScrubResponse last;
-    private long shownNanos = System.nanoTime();
 
     @Option(
             names = {"-p", "--partition"},
@@ -88,10 +86,10 @@ public final class ScrubCommand extends ConsoleCommand {
                 .setBytesPerSecond((long) mibPerSecond * MIB)
                 .build();
         Optional<CallFailed> broken;
-        try (Client client = options.open()) {
-            broken = client.follow(ReplicationServiceGrpc.getScrubMethod(), request, this::heard);
+        try (Client client = options.open();
+                Progress progress = new Progress(console)) {
+            broken = client.follow(ReplicationServiceGrpc.getScrubMethod(), request, news -> heard(news, progress));
         }
-        clear();
         ScrubResponse report = last;
         if (broken.isPresent() || report == null) {
             console.say("the scrub was interrupted"
@@ -103,34 +101,26 @@ public final class ScrubCommand extends ConsoleCommand {
     }
 
     /** Takes news; whether more is to come. */
-    private boolean heard(ScrubResponse news) {
+    private boolean heard(ScrubResponse news, Progress progress) {
         last = news;
         for (ScrubFinding finding : news.getFindingsList()) {
             findings.add(finding);
-            clear();
-            console.say(sentence(finding));
+            progress.say(sentence(finding));
         }
-        long now = System.nanoTime();
-        if (!news.getIsOver() && now - shownNanos > (console.terminal() ? REDRAW_NANOS : LINE_NANOS)) {
-            shownNanos = now;
-            String far = String.format(
-                    Locale.ROOT,
-                    "%d of %d partitions, %,d rows, %,.1f MB",
-                    news.getPartitionsDone(),
-                    news.getPartitions(),
-                    news.getRows(),
-                    news.getBytes() / 1e6);
-            if (console.terminal()) {
-                console.redraw(far);
-            } else {
-                console.say(far);
-            }
+        if (!news.getIsOver() && progress.isDue()) {
+            progress.show(0, 0, compared(news));
         }
         return !news.getIsOver();
     }
 
-    private void clear() {
-        console.redraw("");
+    private static String compared(ScrubResponse report) {
+        return String.format(
+                Locale.ROOT,
+                "%d of %d partitions, %,d rows, %,.1f MB",
+                report.getPartitionsDone(),
+                report.getPartitions(),
+                report.getRows(),
+                report.getBytes() / 1e6);
     }
 
     private static String sentence(ScrubFinding finding) {
@@ -176,14 +166,7 @@ public final class ScrubCommand extends ConsoleCommand {
         switch (output.form()) {
             case RAW -> console.out().println(verdict(report));
             case TABLE -> {
-                console.out()
-                        .printf(
-                                Locale.ROOT,
-                                "%d of %d partitions, %,d rows, %,.1f MB compared.%n",
-                                report.getPartitionsDone(),
-                                report.getPartitions(),
-                                report.getRows(),
-                                report.getBytes() / 1e6);
+                console.out().println(compared(report) + " compared.");
                 if (report.getUndecided() > 0) {
                     console.out()
                             .printf(

@@ -1,12 +1,11 @@
 package io.dotkv.cli.feed;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.InstantConverter;
@@ -31,16 +30,8 @@ import picocli.CommandLine.Option;
         description = {
             "Prints the writes of a key, oldest first, or its contents at an earlier time.",
             "The nodes keep a history of the keys that their option --retain names."
-        },
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_NOT_FOUND,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE_TO_READ,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL
         })
-public final class HistoryCommand extends ConsoleCommand {
+public final class HistoryCommand extends LookupCommand {
     @Mixin
     private KeyArgument key = new KeyArgument();
 
@@ -71,20 +62,18 @@ public final class HistoryCommand extends ConsoleCommand {
                                 .setTime(at)
                                 .build()));
             }
-            int exitCode = new ResumingWatch(
-                            console,
-                            client,
-                            WatchRequest.newBuilder()
-                                    .setRawKey(key.bytes())
-                                    .setMode(Mode.EVENTS)
-                                    .setFromBeginning(true)
-                                    .setUntilCaughtUp(true),
-                            options.timeout())
-                    .run(response -> {
-                        writes += response.getChangesCount();
-                        printer.print(response);
-                        return ExitCode.OK;
-                    });
+            WatchRequest all = WatchRequest.newBuilder()
+                    .setRawKey(key.bytes())
+                    .setMode(Mode.EVENTS)
+                    .setFromBeginning(true)
+                    .setUntilCaughtUp(true)
+                    .build();
+            WatchNotices watch = new WatchNotices(console, all, options.timeout(), response -> {
+                writes += response.getChangesCount();
+                printer.print(response);
+                return ExitCode.OK;
+            });
+            int exitCode = watch.run(client);
             return exitCode != ExitCode.OK || writes > 0 ? exitCode : nothing(" has no writes in the history.");
         }
     }
@@ -93,13 +82,7 @@ public final class HistoryCommand extends ConsoleCommand {
         Table table = new Table();
         switch (output.form()) {
             case JSON -> console.out().println(Json.of(response));
-            case RAW ->
-                ContentLines.each(
-                        response.getContent(),
-                        "",
-                        (label, value) -> console.bytes()
-                                .writeBytes(value.concat(ByteString.copyFromUtf8("\n"))
-                                        .toByteArray()));
+            case RAW -> ContentLines.each(response.getContent(), "", (label, value) -> console.rawLine(value));
             case TABLE ->
                 ContentLines.each(
                         response.getContent(), "", (label, value) -> table.row(label, DisplayText.text(value)));

@@ -137,23 +137,24 @@ public final class WatchCommand extends ConsoleCommand {
                         DeleteGroupRequest.newBuilder().setGroup(group).build());
                 return ExitCode.OK;
             }
-            return new ResumingWatch(console, client, request(), options.timeout()).run(response -> {
-                int exitCode = take(printer, response);
-                String token = response.getToken();
-                if (exitCode == ExitCode.OK && !token.isEmpty() && !token.equals(saved)) {
-                    save(client, token);
-                }
-                return exitCode;
-            });
+            return new WatchNotices(
+                            console, request().build(), options.timeout(), response -> take(client, printer, response))
+                    .run(client);
         }
     }
 
-    private int take(ChangePrinter printer, WatchResponse response) {
-        if (exec != null) {
-            return new ChangeHandler(printer, exec).handle(response);
+    private int take(Client client, ChangePrinter printer, WatchResponse response) {
+        int exitCode = ExitCode.OK;
+        if (exec == null) {
+            printer.print(response);
+        } else {
+            exitCode = new ChangeHandler(printer, exec).handle(response);
         }
-        printer.print(response);
-        return ExitCode.OK;
+        String token = response.getToken();
+        if (exitCode == ExitCode.OK && !token.isEmpty() && !token.equals(saved)) {
+            save(client, token);
+        }
+        return exitCode;
     }
 
     private WatchRequest.Builder request() throws IOException {

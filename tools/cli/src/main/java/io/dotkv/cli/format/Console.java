@@ -1,5 +1,6 @@
 package io.dotkv.cli.format;
 
+import com.google.protobuf.ByteString;
 import io.dotkv.cli.output.CheckedOutput;
 import io.dotkv.cli.output.EscapedOutput;
 import io.dotkv.cli.output.OutputLost;
@@ -58,6 +59,12 @@ public final class Console {
     /** Standard output for bytes as they are: for what was asked for with {@code --output raw}, and help. */
     public CheckedOutput bytes() {
         return bytes;
+    }
+
+    /** Writes bytes as they are, and a line feed. */
+    public void rawLine(ByteString line) {
+        bytes.writeBytes(line.toByteArray());
+        bytes.write('\n');
     }
 
     /** Standard output for data that another program reads: as it is, unless a person looks at it. */

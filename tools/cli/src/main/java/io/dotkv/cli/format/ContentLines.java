@@ -14,10 +14,10 @@ public final class ContentLines {
     /** Gives each value with its label: the fields that lead to it, and its type. */
     public static void each(Content content, String within, BiConsumer<String, ByteString> row) {
         for (RegisterValue value : content.getRegister().getValuesList()) {
-            row.accept(within + "value", bytes(value));
+            row.accept(within + "value", DisplayText.bytes(value));
         }
         if (content.hasLastWrite()) {
-            row.accept(within + "last-write", bytes(content.getLastWrite()));
+            row.accept(within + "last-write", DisplayText.bytes(content.getLastWrite()));
         }
         if (content.hasCounter()) {
             row.accept(
@@ -39,10 +39,6 @@ public final class ContentLines {
     private static void elements(SetValue set, String label, BiConsumer<String, ByteString> row) {
         set.getElementsList().forEach(element -> row.accept(label, text(element)));
         set.getRawElementsList().forEach(element -> row.accept(label, element));
-    }
-
-    private static ByteString bytes(RegisterValue value) {
-        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
     }
 
     private static ByteString text(String value) {

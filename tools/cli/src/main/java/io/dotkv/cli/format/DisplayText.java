@@ -3,6 +3,7 @@ package io.dotkv.cli.format;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.dotkv.proto.replication.v1.Entry;
+import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.Value;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,19 +19,15 @@ public final class DisplayText {
     private DisplayText() {}
 
     public static ByteString bytes(Value value) {
-        return switch (value.getValueFormCase()) {
-            case VALUE -> value.getValueBytes();
-            case RAW_VALUE -> value.getRawValue();
-            case VALUEFORM_NOT_SET -> ByteString.EMPTY;
-        };
+        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
+    }
+
+    public static ByteString bytes(RegisterValue value) {
+        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
     }
 
     public static ByteString keyBytes(Entry entry) {
-        return switch (entry.getKeyFormCase()) {
-            case KEY -> entry.getKeyBytes();
-            case RAW_KEY -> entry.getRawKey();
-            case KEYFORM_NOT_SET -> ByteString.EMPTY;
-        };
+        return entry.hasRawKey() ? entry.getRawKey() : entry.getKeyBytes();
     }
 
     /** Clean UTF-8 without control characters as it is; otherwise base64, named as such. */
@@ -71,6 +68,20 @@ public final class DisplayText {
 
     public static String count(long number, String one, String many) {
         return number == 1 ? "1 " + one : String.format(Locale.ROOT, "%,d %s", number, many);
+    }
+
+    /** With separators of thousands. */
+    public static String number(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    /** A progress bar of so many characters between its brackets; empty if the total is 0. */
+    public static String bar(int width, long done, long total) {
+        if (total == 0) {
+            return "";
+        }
+        int full = (int) Math.min(width, width * done / total);
+        return "[" + "#".repeat(full) + " ".repeat(width - full) + "] ";
     }
 
     /** A time in one unit. */

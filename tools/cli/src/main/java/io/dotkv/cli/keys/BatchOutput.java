@@ -78,10 +78,7 @@ final class BatchOutput {
                 json.putAll(fields);
                 console.out().println(Json.of(json));
             }
-            case RAW -> {
-                console.bytes().writeBytes(raw.toByteArray());
-                console.bytes().write('\n');
-            }
+            case RAW -> console.rawLine(raw);
             case TABLE -> table.row(DisplayText.line(key), text);
         }
     }

@@ -85,11 +85,7 @@ public final class CombineCommand extends ConsoleCommand {
         elements.addAll(response.getSet().getRawElementsList());
         switch (options.form()) {
             case JSON -> console.out().println(Json.of(response));
-            case RAW ->
-                elements.forEach(element -> {
-                    console.bytes().writeBytes(element.toByteArray());
-                    console.bytes().write('\n');
-                });
+            case RAW -> elements.forEach(console::rawLine);
             case TABLE -> elements.forEach(element -> console.out().println(DisplayText.line(element)));
         }
     }

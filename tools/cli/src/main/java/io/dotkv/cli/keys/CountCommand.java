@@ -6,7 +6,7 @@ import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.KeyProgress;
+import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.cli.transfer.KeyScan;
@@ -52,13 +52,14 @@ public final class CountCommand extends ConsoleCommand {
         refuse(limit < 0, "--limit is 0 or more, not " + limit);
         try (Client client = options.open()) {
             long keys;
-            try (KeyProgress progress = new KeyProgress(console, "counted")) {
+            try (Progress progress = new Progress(console)) {
                 long most = limit == 0 ? Long.MAX_VALUE : limit;
                 keys = strict.isGiven()
-                        ? new StrictKeyScan(client, prefix.bytes()).count(most, progress::show)
+                        ? new StrictKeyScan(client, prefix.bytes())
+                                .count(most, counted -> progress.keys(counted, "counted"))
                         : new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW)
                                 .within(range.start(), range.end(), false)
-                                .count(most, progress::show);
+                                .count(most, counted -> progress.keys(counted, "counted"));
             }
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of((Object) Map.of("keys", keys)));

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.KeyProgress;
 import io.dotkv.cli.format.Output;
+import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.transfer.KeyScan;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
@@ -70,8 +70,8 @@ record PrefixDeletion(Console console, Client client, Consistency level, ByteStr
     }
 
     private long count() throws CallFailed {
-        try (KeyProgress progress = new KeyProgress(console, "counted")) {
-            return scan().count(Long.MAX_VALUE, progress::show);
+        try (Progress progress = new Progress(console)) {
+            return scan().count(Long.MAX_VALUE, counted -> progress.keys(counted, "counted"));
         }
     }
 
@@ -80,7 +80,7 @@ record PrefixDeletion(Console console, Client client, Consistency level, ByteStr
         long deleted = 0;
         KeyScan scan = scan();
         try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
-            try (KeyProgress progress = new KeyProgress(console, "deleted")) {
+            try (Progress progress = new Progress(console)) {
                 while (scan.hasNext()) {
                     List<Future<?>> deletions = new ArrayList<>();
                     scan.next().forEach(entry -> deletions.add(threads.submit(() -> delete(entry))));
@@ -88,7 +88,7 @@ record PrefixDeletion(Console console, Client client, Consistency level, ByteStr
                         deletion.get();
                         deleted++;
                     }
-                    progress.show(deleted);
+                    progress.keys(deleted, "deleted");
                 }
                 return deleted;
             } catch (ExecutionException failed) {

@@ -3,13 +3,13 @@ package io.dotkv.cli.keys;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.ConditionalCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UnknownWrite;
-import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.NonEmptyText;
 import io.dotkv.cli.option.ValueArgument;
@@ -38,17 +38,8 @@ import picocli.CommandLine.Parameters;
                     + "replaces exactly the values that the context covers; concurrent values stay as siblings.",
             "Several keys are not written atomically: each succeeds or fails alone."
         },
-        footer = "%n--output raw prints the context of the written value.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE,
-            ExitCode.LINE_UNKNOWN_OUTCOME,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL,
-            ExitCode.LINE_CONDITION_FAILED
-        })
-public final class PutCommand extends WriteCommand {
+        footer = "%n--output raw prints the context of the written value.")
+public final class PutCommand extends ConditionalCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "KEY VALUE",

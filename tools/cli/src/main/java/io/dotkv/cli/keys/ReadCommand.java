@@ -1,11 +1,10 @@
 package io.dotkv.cli.keys;
 
-import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.option.KeyArgument;
@@ -26,16 +25,8 @@ import picocli.CommandLine.Mixin;
             "Reads everything stored under a key: counters, sets, flags, registers, maps and plain values.",
             "Each line is one value with its type, after the path of map fields that leads to it."
         },
-        footer = "%n--output raw prints the bytes of the values, each followed by a line feed, and nothing else.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_NOT_FOUND,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE_TO_READ,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL
-        })
-public final class ReadCommand extends ConsoleCommand {
+        footer = "%n--output raw prints the bytes of the values, each followed by a line feed, and nothing else.")
+public final class ReadCommand extends LookupCommand {
     @Mixin
     private KeyArgument key = new KeyArgument();
 
@@ -56,7 +47,7 @@ public final class ReadCommand extends ConsoleCommand {
             ReadResponse response = client.read(ReplicationServiceGrpc.getReadMethod(), request);
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of(response));
-                case RAW -> ContentLines.each(response.getContent(), "", (label, value) -> raw(value));
+                case RAW -> ContentLines.each(response.getContent(), "", (label, value) -> console.rawLine(value));
                 case TABLE -> table(response);
             }
             if (response.getPresence() == Presence.FOUND) {
@@ -68,19 +59,12 @@ public final class ReadCommand extends ConsoleCommand {
         }
     }
 
-    private void raw(ByteString value) {
-        console.bytes().writeBytes(value.toByteArray());
-        console.bytes().write('\n');
-    }
-
-    private int room() {
-        return full.room(console);
-    }
-
     private void table(ReadResponse response) {
         Table table = new Table().row("key", key.toString());
         ContentLines.each(
-                response.getContent(), "", (label, value) -> table.row(label, DisplayText.text(value, room())));
+                response.getContent(),
+                "",
+                (label, value) -> table.row(label, DisplayText.text(value, full.room(console))));
         table.row("read from", String.join(", ", response.getAnsweredByList()));
         table.printTo(console.out());
     }

@@ -124,11 +124,7 @@ public final class ScanCommand extends ConsoleCommand {
     private void show(List<Line> page) {
         switch (options.form()) {
             case JSON -> page.forEach(line -> console.out().println(line.json.get()));
-            case RAW ->
-                page.forEach(line -> {
-                    console.bytes().writeBytes(line.key.toByteArray());
-                    console.bytes().write('\n');
-                });
+            case RAW -> page.forEach(line -> console.rawLine(line.key));
             case TABLE -> {
                 Table table = new Table();
                 page.forEach(line -> table.row(DisplayText.line(line.key), keysOnly ? "" : line.what.get()));

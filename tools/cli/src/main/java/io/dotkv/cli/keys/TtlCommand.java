@@ -3,10 +3,10 @@ package io.dotkv.cli.keys;
 import com.google.common.collect.Maps;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
-import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.option.KeyArgument;
@@ -31,16 +31,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "ttl",
         description = "Shows when the values, elements and fields of a key expire.",
-        footer = "%n--output raw prints the seconds left of each part that expires.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_NOT_FOUND,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE_TO_READ,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL
-        })
-public final class TtlCommand extends ConsoleCommand {
+        footer = "%n--output raw prints the seconds left of each part that expires.")
+public final class TtlCommand extends LookupCommand {
     @Mixin
     private KeyArgument key = new KeyArgument();
 

@@ -43,7 +43,7 @@ public final class NodeConfigCommand implements Runnable {
     /**
      * Calls one node or all, and prints their settings. A node that fails does not keep the others from being called.
      */
-    private abstract static class OfNodes extends ConsoleCommand {
+    abstract static class OfNodes extends ConsoleCommand {
         @Option(names = "--all", description = "All members of the cluster. Otherwise the one process at --endpoint.")
         private boolean all;
 

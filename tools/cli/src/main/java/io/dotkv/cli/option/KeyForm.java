@@ -5,6 +5,7 @@ import static io.dotkv.cli.format.UsageException.refuse;
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.UsageException;
+import io.dotkv.kernel.Key;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -25,8 +26,6 @@ public final class KeyForm {
         }
     }
 
-    private static final int MAX_BYTES = 4096;
-
     @Option(
             names = "--raw-key",
             paramLabel = "WRITING",
@@ -41,8 +40,8 @@ public final class KeyForm {
     public ByteString bytes(String key) {
         ByteString bytes = decoded(key);
         refuse(
-                bytes.isEmpty() || bytes.size() > MAX_BYTES,
-                "KEY has " + bytes.size() + " bytes; a key has 1 to " + MAX_BYTES);
+                bytes.isEmpty() || bytes.size() > Key.MAX_BYTES,
+                "KEY has " + bytes.size() + " bytes; a key has 1 to " + Key.MAX_BYTES);
         return bytes;
     }
 

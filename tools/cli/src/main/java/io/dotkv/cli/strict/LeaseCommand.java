@@ -1,11 +1,12 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ConditionalCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
+import io.dotkv.client.KeptLease;
 import io.dotkv.proto.strict.v1.KeepAliveRequest;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockResponse;
@@ -30,17 +31,8 @@ import picocli.CommandLine.Parameters;
             "lock ID NAME       gets a lock, and prints the fencing token",
             "unlock ID NAME     frees the lock",
             "revoke ID          ends the lease and frees all its locks"
-        },
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE,
-            ExitCode.LINE_UNKNOWN_OUTCOME,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL,
-            ExitCode.LINE_CONDITION_FAILED
         })
-public final class LeaseCommand extends ConsoleCommand {
+public final class LeaseCommand extends ConditionalCommand {
     @Parameters(
             arity = "1..3",
             paramLabel = "ACTION [ID [NAME]]",

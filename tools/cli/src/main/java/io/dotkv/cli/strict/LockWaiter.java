@@ -5,6 +5,7 @@ import com.google.protobuf.util.Durations;
 import io.dotkv.cli.format.Console;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
+import io.dotkv.client.KeptLease;
 import io.dotkv.client.RetryDecision;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockResponse;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.strict;
 
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.ConsoleCommand;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.format.Table;
 import io.dotkv.cli.option.ClientOptions;
@@ -23,16 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "get",
         description = "Reads a strict key with its version.",
-        footer = "%n--output raw prints the exact bytes of the value, and nothing else.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_NOT_FOUND,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE_TO_READ,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL
-        })
-final class StrictGetCommand extends ConsoleCommand {
+        footer = "%n--output raw prints the exact bytes of the value, and nothing else.")
+final class StrictGetCommand extends LookupCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key, as text.")
     private String key = "";
 

@@ -1,6 +1,6 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.ConditionalCommand;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Table;
@@ -27,18 +27,8 @@ import picocli.CommandLine.Option;
 /**
  * A command that sends one batch. It retries with the same request id until it knows the outcome or its time is over.
  */
-@Command(
-        footer = "%n--output raw prints the sums of increments, or else the new version.",
-        exitCodeList = {
-            ExitCode.LINE_OK,
-            ExitCode.LINE_USAGE,
-            ExitCode.LINE_UNAVAILABLE,
-            ExitCode.LINE_UNKNOWN_OUTCOME,
-            ExitCode.LINE_REFUSED,
-            ExitCode.LINE_INTERNAL,
-            ExitCode.LINE_CONDITION_FAILED
-        })
-abstract class StrictWriteCommand extends ConsoleCommand {
+@Command(footer = "%n--output raw prints the sums of increments, or else the new version.")
+abstract class StrictWriteCommand extends ConditionalCommand {
     /** Retries must end while the nodes remember the request id. */
     private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(55);
 

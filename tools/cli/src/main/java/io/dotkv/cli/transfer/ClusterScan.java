@@ -1,6 +1,7 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.format.DisplayText;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Client;
@@ -12,7 +13,6 @@ import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ReadResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScanRequest;
-import io.dotkv.proto.replication.v1.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class ClusterScan implements EntrySource {
 
     /** The entry; nothing when it was deleted since the page was read. */
     private Optional<DumpEntry> entry(Entry entry) throws CallFailed {
-        ByteString key = entry.hasRawKey() ? entry.getRawKey() : entry.getKeyBytes();
+        ByteString key = DisplayText.keyBytes(entry);
         if (entry.hasContent()) {
             return Optional.of(new DumpEntry(key, entry.getContent()));
         }
@@ -62,7 +62,7 @@ public final class ClusterScan implements EntrySource {
             return read(key);
         }
         return Optional.of(DumpEntry.plain(
-                key, entry.getValuesList().stream().map(ClusterScan::bytes).toList()));
+                key, entry.getValuesList().stream().map(DisplayText::bytes).toList()));
     }
 
     /**
@@ -79,9 +79,5 @@ public final class ClusterScan implements EntrySource {
         return answer.getPresence() == Presence.FOUND
                 ? Optional.of(new DumpEntry(key, answer.getContent()))
                 : Optional.empty();
-    }
-
-    private static ByteString bytes(Value value) {
-        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
     }
 }

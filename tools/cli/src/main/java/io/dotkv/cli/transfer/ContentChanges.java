@@ -2,6 +2,7 @@ package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.dotkv.cli.format.DisplayText;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DataType;
@@ -168,7 +169,7 @@ public final class ContentChanges {
     private void registers(List<String> path, Content present, Content wanted) {
         if (wanted.hasLastWrite() && !wanted.getLastWrite().equals(present.getLastWrite())) {
             expiring(DataType.LAST_WRITE, ByteString.EMPTY);
-            ByteString value = DumpEntry.bytes(wanted.getLastWrite());
+            ByteString value = DisplayText.bytes(wanted.getLastWrite());
             room(path, value.size()).getLastWriteBuilder().setRawValue(value);
         } else if (!path.isEmpty() && present.hasLastWrite() && !wanted.hasLastWrite()) {
             room(path, 0).getLastWriteBuilder().setClear(true);
@@ -181,7 +182,7 @@ public final class ContentChanges {
         if (siblings.isEmpty()) {
             room(path, 0).getRegisterBuilder().setClear(true);
         } else if (siblings.size() == 1) {
-            ByteString value = DumpEntry.bytes(siblings.getFirst());
+            ByteString value = DisplayText.bytes(siblings.getFirst());
             room(path, value.size()).getRegisterBuilder().setRawValue(value);
         } else {
             long size = siblings.stream()

@@ -2,6 +2,7 @@ package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.dotkv.cli.format.DisplayText;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DataType;
 import io.dotkv.proto.replication.v1.Expiry;
@@ -51,7 +52,7 @@ public record DumpEntry(ByteString key, Content content) {
     /** The plain values, newest first. */
     public List<ByteString> plainValues() {
         return content.getRegister().getValuesList().stream()
-                .map(DumpEntry::bytes)
+                .map(DisplayText::bytes)
                 .toList();
     }
 
@@ -61,10 +62,6 @@ public record DumpEntry(ByteString key, Content content) {
         content.getExpiriesList()
                 .forEach(each -> times.put(each.toBuilder().clearExpiresAt().build(), each.getExpiresAt()));
         return times;
-    }
-
-    static ByteString bytes(RegisterValue value) {
-        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
     }
 
     /** Whether there are counters, sets, flags, registers or maps. */

@@ -1,6 +1,7 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.kernel.Key;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,7 +71,6 @@ public enum Format {
     private static final ByteString BRACE = ByteString.copyFromUtf8("{");
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*\"");
     private static final int HEAD = 16;
-    private static final int MAX_KEY_BYTES = 4096;
 
     /**
      * The format of an input: by its first line that is not empty, or by the end of its name if that line could be of
@@ -111,8 +111,8 @@ public enum Format {
         if (entry.key().isEmpty()) {
             throw new BadLine("its key is empty");
         }
-        if (entry.key().size() > MAX_KEY_BYTES) {
-            throw new BadLine("its key has " + entry.key().size() + " bytes; " + MAX_KEY_BYTES + " is the most");
+        if (entry.key().size() > Key.MAX_BYTES) {
+            throw new BadLine("its key has " + entry.key().size() + " bytes; " + Key.MAX_BYTES + " is the most");
         }
         return entry;
     }

@@ -3,6 +3,7 @@ package io.dotkv.cli.transfer;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Table;
@@ -215,14 +216,14 @@ public final class LoadCommand extends ConsoleCommand {
             case JSON -> console.out().println(Json.of((Object) json(report)));
             case TABLE ->
                 new Table()
-                        .row(dryRun ? "good lines" : "loaded", String.format(Locale.ROOT, "%,d", report.loaded()))
-                        .row("failed", String.format(Locale.ROOT, "%,d", report.failed()))
-                        .row("  bad lines", String.format(Locale.ROOT, "%,d", report.badLines()))
-                        .row("  refused", String.format(Locale.ROOT, "%,d", report.refused()))
-                        .row("  not applied", String.format(Locale.ROOT, "%,d", report.notApplied()))
-                        .row("  unknown", String.format(Locale.ROOT, "%,d", report.unknown()))
+                        .row(dryRun ? "good lines" : "loaded", DisplayText.number(report.loaded()))
+                        .row("failed", DisplayText.number(report.failed()))
+                        .row("  bad lines", DisplayText.number(report.badLines()))
+                        .row("  refused", DisplayText.number(report.refused()))
+                        .row("  not applied", DisplayText.number(report.notApplied()))
+                        .row("  unknown", DisplayText.number(report.unknown()))
                         .row("seconds", String.format(Locale.ROOT, "%,.1f", report.nanos() / 1e9))
-                        .row("per second", String.format(Locale.ROOT, "%,d", report.perSecond()))
+                        .row("per second", DisplayText.number(report.perSecond()))
                         .printTo(console.out());
         }
     }

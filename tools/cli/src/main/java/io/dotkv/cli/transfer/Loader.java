@@ -33,7 +33,7 @@ public final class Loader {
     final LoadSettings settings;
     final LoadSpread spread;
     final ScheduledExecutorService timer;
-    private final LoadWatcher watcher;
+    private final ProgressLine watcher;
     private final EntryReader entries;
     private final Map<ByteString, Long> linesInFlight = new HashMap<>();
     private long startNanos;
@@ -49,7 +49,7 @@ public final class Loader {
     private Optional<String> brokenInput = Optional.empty();
 
     /** A load over these routes; the timer belongs to them. */
-    public Loader(LoadSettings settings, List<Route> routes, ScheduledExecutorService timer, LoadWatcher watcher) {
+    Loader(LoadSettings settings, List<Route> routes, ScheduledExecutorService timer, ProgressLine watcher) {
         this.settings = settings;
         this.spread = new LoadSpread(routes, System.nanoTime());
         this.timer = timer;

@@ -1,33 +1,26 @@
 package io.dotkv.cli.transfer;
 
+import com.google.common.collect.Comparators;
+import io.dotkv.client.Attempts;
 import io.dotkv.client.CallFailed;
-import io.dotkv.client.RetryDecision;
+import io.dotkv.client.RetryPolicy;
 import io.dotkv.client.Route;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
  * One entry that is being loaded, with all attempts of its operations. All attempts of a write have one request id.
  * Tries follow one another, so its state needs no guard.
  */
-final class LoadingEntry implements Route.Ended {
-    private static final long FIRST_PAUSE_MILLIS = 25;
-    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+final class LoadingEntry {
 
     private final Loader loader;
     private final Lines.Line line;
     private final DumpEntry entry;
     private final LoadingSteps steps;
-    private PipelineRequest operation = PipelineRequest.getDefaultInstance();
-    private long deadline;
-    private int attempts;
-    private int route;
-    private boolean everUnknown;
 
     LoadingEntry(Loader loader, Lines.Line line, DumpEntry entry) {
         this.loader = loader;
@@ -43,53 +36,46 @@ final class LoadingEntry implements Route.Ended {
             loader.acknowledged(entry);
             return;
         }
-        operation = next.get();
-        attempts = 0;
-        everUnknown = false;
-        deadline = System.nanoTime() + loader.settings.patience().toNanos();
-        attempt();
+        new Step(next.get()).attempt();
     }
 
-    private void attempt() {
-        long now = System.nanoTime();
-        route = loader.spread.choose(entry.key().hashCode(), attempts, now);
-        attempts++;
-        Duration left = Duration.ofNanos(Math.max(1_000_000, deadline - now));
-        Duration timeout = left.compareTo(loader.settings.attempt()) < 0 ? left : loader.settings.attempt();
-        loader.spread.route(route).send(operation.toBuilder(), timeout, this);
-    }
+    /** One operation with its attempts. */
+    private final class Step implements Route.Ended {
+        private final PipelineRequest request;
+        private final long startNanos = System.nanoTime();
+        private final Attempts attempts = new Attempts(RetryPolicy.LOAD, loader.settings.patience(), startNanos);
+        private int route;
 
-    @Override
-    public void answered(PipelineResponse response) {
-        steps.answered(response);
-        go();
-    }
-
-    @Override
-    public void failed(CallFailed failure) {
-        everUnknown |= failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
-        long now = System.nanoTime();
-        long pause = pauseMillis(failure);
-        boolean timeIsLeft = deadline - now > TimeUnit.MILLISECONDS.toNanos(pause);
-        if (!isFinal(failure) && timeIsLeft && !loader.isStopped()) {
-            loader.spread.rest(route, now);
-            var _ = loader.timer.schedule(this::attempt, pause, TimeUnit.MILLISECONDS);
-            return;
+        Step(PipelineRequest request) {
+            this.request = request;
         }
-        RetryDecision verdict = everUnknown ? RetryDecision.UNKNOWN_OUTCOME : failure.verdict();
-        loader.failed(line, entry, verdict, failure.reason() + ": " + failure.sentence());
-    }
 
-    /** A key that is full stays so. Any other precondition is a cluster that has not formed yet, and that passes. */
-    private static boolean isFinal(CallFailed failure) {
-        return failure.verdict() == RetryDecision.REFUSED
-                && (failure.code() != Status.Code.FAILED_PRECONDITION
-                        || failure.reason().equals("CHANGE_IMPOSSIBLE"));
-    }
+        void attempt() {
+            long now = System.nanoTime();
+            route = loader.spread.choose(entry.key().hashCode(), attempts.failures(), now);
+            Duration left = Comparators.max(
+                    Duration.ofMillis(1), loader.settings.patience().minusNanos(now - startNanos));
+            loader.spread
+                    .route(route)
+                    .send(request.toBuilder(), Comparators.min(left, loader.settings.attempt()), this);
+        }
 
-    private long pauseMillis(CallFailed failure) {
-        long doubled = Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(attempts - 1, 10));
-        long asked = failure.retryAfter().map(Duration::toMillis).orElse(0L);
-        return Math.max(asked, ThreadLocalRandom.current().nextLong(doubled / 2, doubled + 1));
+        @Override
+        public void answered(PipelineResponse response) {
+            steps.answered(response);
+            go();
+        }
+
+        @Override
+        public void failed(CallFailed failure) {
+            long now = System.nanoTime();
+            Optional<Duration> pause = attempts.failed(failure, now);
+            if (pause.isEmpty() || loader.isStopped()) {
+                loader.failed(line, entry, attempts.failure().verdict(), failure.reason() + ": " + failure.sentence());
+                return;
+            }
+            loader.spread.rest(route, now);
+            var _ = loader.timer.schedule(this::attempt, pause.get().toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 }

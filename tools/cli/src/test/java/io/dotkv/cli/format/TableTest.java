@@ -2,7 +2,6 @@ package io.dotkv.cli.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.transfer.ProgressLine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +21,9 @@ class TableTest {
 
     @Test
     void theBarIsFilledInProportion() {
-        assertThat(ProgressLine.bar(0, 90)).isEqualTo("[" + " ".repeat(30) + "] ");
-        assertThat(ProgressLine.bar(30, 90)).isEqualTo("[" + "#".repeat(10) + " ".repeat(20) + "] ");
-        assertThat(ProgressLine.bar(95, 90)).isEqualTo("[" + "#".repeat(30) + "] ");
-        assertThat(ProgressLine.bar(5, 0)).isEmpty();
+        assertThat(DisplayText.bar(30, 0, 90)).isEqualTo("[" + " ".repeat(30) + "] ");
+        assertThat(DisplayText.bar(30, 30, 90)).isEqualTo("[" + "#".repeat(10) + " ".repeat(20) + "] ");
+        assertThat(DisplayText.bar(30, 95, 90)).isEqualTo("[" + "#".repeat(30) + "] ");
+        assertThat(DisplayText.bar(30, 5, 0)).isEmpty();
     }
 }

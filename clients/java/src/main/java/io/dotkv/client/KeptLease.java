@@ -1,20 +1,17 @@
-package io.dotkv.cli.strict;
+package io.dotkv.client;
 
 import com.google.protobuf.util.Durations;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
 import io.dotkv.proto.strict.v1.GrantRequest;
 import io.dotkv.proto.strict.v1.KeepAliveRequest;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.proto.strict.v1.RevokeRequest;
 import io.dotkv.proto.strict.v1.UnlockRequest;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** A lease that a thread keeps alive until it is revoked. Any thread. */
-final class KeptLease {
+public final class KeptLease {
     private final Client client;
     private final String id;
     private final Duration ttl;
@@ -27,7 +24,7 @@ final class KeptLease {
      *
      * @param brief for all later calls, with a timeout well below the time of the lease
      */
-    KeptLease(Client granting, Client brief, Duration ttl) throws CallFailed {
+    public KeptLease(Client granting, Client brief, Duration ttl) throws CallFailed {
         this.client = brief;
         this.ttl = ttl;
         this.untilNanos = System.nanoTime() + ttl.toNanos();
@@ -35,7 +32,7 @@ final class KeptLease {
         Thread.ofPlatform().daemon().name("keep-alive").start(this::keep);
     }
 
-    static String grant(Client client, Duration ttl) throws CallFailed {
+    public static String grant(Client client, Duration ttl) throws CallFailed {
         return client.repeat(
                         LockServiceGrpc.getGrantMethod(),
                         GrantRequest.newBuilder()
@@ -44,30 +41,30 @@ final class KeptLease {
                 .getLease();
     }
 
-    String id() {
+    public String id() {
         return id;
     }
 
     /** For how long it certainly lasts; not positive if it may have ended. */
-    Duration left() {
+    public Duration left() {
         return hasEnded ? Duration.ZERO : Duration.ofNanos(untilNanos - System.nanoTime());
     }
 
     /** Whether a node has said that it has ended. */
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return hasEnded;
     }
 
     /** Takes note of a failed call that named this lease; whether the failure says that it has ended. */
-    boolean endedBy(CallFailed failure) {
-        boolean isGone = failure.reason().equals("LEASE_NOT_FOUND");
+    public boolean endedBy(CallFailed failure) {
+        boolean isGone = failure.isOfEndedLease();
         if (isGone) {
             hasEnded = true;
         }
         return isGone;
     }
 
-    void renew() throws CallFailed {
+    public void renew() throws CallFailed {
         long startNanos = System.nanoTime();
         client.repeat(
                 LockServiceGrpc.getKeepAliveMethod(),
@@ -76,23 +73,26 @@ final class KeptLease {
     }
 
     private void keep() {
-        while (!closed.get()) {
-            LockSupport.parkNanos(left().minus(ttl.multipliedBy(4).dividedBy(5)).toNanos());
-            try {
-                if (!closed.get()) {
-                    renew();
-                }
-            } catch (CallFailed failure) {
-                if (endedBy(failure)) {
-                    return;
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-            }
+        try {
+            do {
+                LockSupport.parkNanos(
+                        left().minus(ttl.multipliedBy(4).dividedBy(5)).toNanos());
+            } while (client.attempts(RetryPolicy.LEASE, Attempts.FOR_EVER).run((_, _) -> renewIfOpen(), _ -> {}));
+        } catch (CallFailed failure) {
+            endedBy(failure);
         }
     }
 
+    private boolean renewIfOpen() throws CallFailed {
+        boolean isOpen = !closed.get();
+        if (isOpen) {
+            renew();
+        }
+        return isOpen;
+    }
+
     /** Frees a lock, so that its row can go. */
-    void unlock(String name) {
+    public void unlock(String name) {
         try {
             client.repeat(
                     LockServiceGrpc.getUnlockMethod(),
@@ -102,7 +102,7 @@ final class KeptLease {
         }
     }
 
-    synchronized void revoke() {
+    public synchronized void revoke() {
         try {
             if (closed.compareAndSet(false, true)) {
                 client.repeat(

@@ -1,0 +1,16 @@
+package io.dotkv.cli.format;
+
+import picocli.CommandLine.Command;
+
+/** A command that changes something if a condition holds. */
+@Command(
+        exitCodeList = {
+            ExitCode.LINE_OK,
+            ExitCode.LINE_USAGE,
+            ExitCode.LINE_UNAVAILABLE,
+            ExitCode.LINE_UNKNOWN_OUTCOME,
+            ExitCode.LINE_REFUSED,
+            ExitCode.LINE_INTERNAL,
+            ExitCode.LINE_CONDITION_FAILED
+        })
+public abstract class ConditionalCommand extends ConsoleCommand {}
