@@ -14,7 +14,7 @@ x-settings: &settings
   DOTKV_LISTEN: "0.0.0.0:3001"
   DOTKV_SEEDS: "n1:3001,n2:3001,n3:3001"
   DOTKV_EXPECT: "3"
-  # A demo: no TLS and no users. Its ports are published on loopback only. See docs/security.md.
+  # A demo: no TLS and no users. Its ports are published on loopback only. See docs/operate/security.md.
   DOTKV_INSECURE: "true"
 
 services:

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The cost of joins and leaves, and of an idle node, in clusters of whole nodes with about 200 replicas each.
- * {@code -Ddotkv.large.nodes=1000} makes the figures of {@code docs/elasticity.md}.
+ * {@code -Ddotkv.large.nodes=1000} makes the figures of {@code docs/performance.md}.
  */
 @Tag("simulation")
 class LargeClusterTest {

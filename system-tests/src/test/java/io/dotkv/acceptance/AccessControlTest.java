@@ -239,12 +239,12 @@ final class AccessControlTest {
 
     /** What the table in the documentation says. */
     private static String levelOf(Descriptors.MethodDescriptor rpc) throws IOException {
-        return Files.readAllLines(Path.of("../docs/security.md")).stream()
+        return Files.readAllLines(Path.of("../docs/operate/security.md")).stream()
                 .filter(line -> line.startsWith("| " + rpc.getService().getName() + " |")
                         && line.contains("`" + rpc.getName() + "`"))
                 .map(line -> Splitter.on('|').trimResults().splitToList(line).get(2))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError(rpc.getFullName() + " is not in docs/security.md"));
+                .orElseThrow(() -> new AssertionError(rpc.getFullName() + " is not in docs/operate/security.md"));
     }
 
     /** The status of a call with one request; OK at the first answer. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The figures of docs/backup.md. */
+/** The figures of backups in docs/performance.md. */
 @Tag("acceptance")
 @EnabledIfSystemProperty(named = "dotkv.figures", matches = "full")
 final class BackupFiguresTest {

@@ -27,7 +27,7 @@ record Release(String commit) {
         return all().stream().skip(1).toList();
     }
 
-    /** The first release conflicts with the second in the points that {@code docs/upgrade.md} lists. */
+    /** The first release conflicts with the second in the points that {@code docs/operate/upgrade.md} lists. */
     boolean isFirst() {
         return equals(all().getFirst());
     }

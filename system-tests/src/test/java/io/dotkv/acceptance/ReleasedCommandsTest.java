@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Scripts that were written for a release find its commands, options, defaults, exit codes and JSON fields. */
 @Tag("acceptance")
 final class ReleasedCommandsTest {
-    /** Where the second release differs from the first; see {@code docs/upgrade.md}. */
+    /** Where the second release differs from the first; see {@code docs/operate/upgrade.md}. */
     private static final List<String> CONFLICTS = List.of(
             "dotkv dump --format: default tsv",
             "dotkv dump --siblings: default newest",

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * A cluster of the last release is upgraded node by node, as {@code docs/upgrade.md} says, while the clients of the
- * drill work through all nodes. {@code make compat} builds that release, and names its start script in the property.
+ * A cluster of the last release is upgraded node by node, as {@code docs/operate/upgrade.md} says, while the clients of
+ * the drill work through all nodes. {@code make compat} builds that release, and names its start script in the
+ * property.
  */
 @Tag("acceptance")
 @EnabledIfSystemProperty(named = "dotkv.release", matches = ".+")

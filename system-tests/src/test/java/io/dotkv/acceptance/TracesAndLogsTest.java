@@ -220,8 +220,7 @@ final class TracesAndLogsTest {
 
     @Test
     void theDocumentsListAllSettingsAndTheirCommandsRun() throws IOException {
-        String documents =
-                Files.readString(Path.of("../docs/operations.md")) + Files.readString(Path.of("../docs/tracing.md"));
+        String reference = Files.readString(Path.of("../docs/reference/options.md"));
         String options = Run.of("node", "--help").out();
         run(0, "node-config get")
                 .out()
@@ -229,13 +228,11 @@ final class TracesAndLogsTest {
                 .skip(1)
                 .map(line -> line.split(" +", -1)[1])
                 .forEach(name -> {
-                    assertThat(documents.contains("| `" + name + "` |"))
-                            .as("%s in the table of live settings", name)
-                            .isTrue();
+                    assertThat(reference).containsPattern("(?m)^\\| `--" + name + "` .*\\*live\\*");
                     assertThat(options).contains("--" + name);
                 });
         List<String> commands = Pattern.compile("(?m)^(?:\\$ )?dotkv ((?:node-config|--trace) .*)")
-                .matcher(documents)
+                .matcher(Files.readString(Path.of("../docs/operate/monitor.md")))
                 .results()
                 .map(found -> found.group(1))
                 .toList();

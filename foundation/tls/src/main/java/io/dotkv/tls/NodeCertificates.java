@@ -107,7 +107,7 @@ public final class NodeCertificates {
         }
         if (!current.files.trusts(next.files.chain()) && current.files.trusts(current.files.chain())) {
             LOG.warn(
-                    "The certificate in {} and its authority have come together. Nodes and clients refuse this node until their ca.crt has that authority too. See docs/security.md.",
+                    "The certificate in {} and its authority have come together. Nodes and clients refuse this node until their ca.crt has that authority too. See docs/operate/security.md.",
                     folder);
         }
         current = next;

@@ -45,9 +45,9 @@ class MetricsDocumentTest {
         assertThat(matches("\\b((?:dotkv|jvm|process|grpc)_\\w+?)(?:_bucket|_count)?\\b", rules))
                 .isNotEmpty()
                 .isSubsetOf(DocumentedMetric.all().keySet());
-        assertThat(matches("(?m)^## (\\w+)", Files.readString(Path.of("../docs/runbook.md"))))
+        assertThat(matches("(?m)^### (\\w+)", Files.readString(Path.of("../docs/operate/troubleshoot.md"))))
                 .isEqualTo(alerts);
-        assertThat(matches("runbook.md#(\\w+)", rules))
+        assertThat(matches("docs/operate/troubleshoot.md#(\\w+)", rules))
                 .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
                 .isEqualTo(alerts);
         assertThat(matches("alertname=\"(\\w+)", Files.readString(Path.of("../monitoring/alerts-test.yaml"))))

@@ -81,11 +81,11 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         }
         if (security.protection() == Protection.INSECURE) {
             LOG.warn(
-                    "INSECURE: everybody who reaches this node can read, change and delete all data, and can act as a node. Traffic can be read on the network. See docs/security.md.");
+                    "INSECURE: everybody who reaches this node can read, change and delete all data, and can act as a node. Traffic can be read on the network. See docs/operate/security.md.");
         }
         if (settings.jwtNamesAnyUser()) {
             LOG.warn(
-                    "The subject of a JWT can name any user, also an admin. Keep the users of the issuer apart with --jwt-user-prefix. See docs/security.md.");
+                    "The subject of a JWT can name any user, also an admin. Keep the users of the issuer apart with --jwt-user-prefix. See docs/operate/security.md.");
         }
         return security;
     }

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param disk what the node has now
  */
 record CopyPlan(String node, long keys, long bytes, GetUsageResponse disk) {
-    /* What an idle node copies with about one core, see docs/elasticity.md. The bytes are an assumption. */
+    /* What an idle node copies with about one core, see docs/performance.md. The bytes are an assumption. */
     private static final long KEYS_PER_SECOND = 30_000;
     private static final long BYTES_PER_SECOND = 50_000_000;
 
