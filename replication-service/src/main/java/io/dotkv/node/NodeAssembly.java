@@ -53,6 +53,7 @@ public final class NodeAssembly implements AutoCloseable {
      * What all layers use of the process around them.
      *
      * @param scheduler runs the timers of all layers but the storage
+     * @param watches runs the watches of the change feeds
      * @param planner computes layouts, which can take a second
      * @param random gives each layer randomness of its own
      * @param fatal is told why the process cannot go on
@@ -60,6 +61,7 @@ public final class NodeAssembly implements AutoCloseable {
     public record ProcessPorts(
             Clock clock,
             Scheduler scheduler,
+            Scheduler watches,
             Executor planner,
             Supplier<RandomSource> random,
             Consumer<Throwable> fatal) {}
@@ -140,6 +142,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new ReplicationPorts(
                         process.clock,
                         process.scheduler,
+                        process.watches,
                         process.planner,
                         process.random.get(),
                         settings,

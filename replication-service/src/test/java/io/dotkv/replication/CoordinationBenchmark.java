@@ -67,6 +67,7 @@ final class CoordinationBenchmark {
                         new ReplicationPorts(
                                 new SystemClock(),
                                 scheduler,
+                                scheduler,
                                 Runnable::run,
                                 new SeededRandom(1),
                                 ReplicationSettings.DEFAULTS,

@@ -112,8 +112,8 @@ final class Layers {
         this.settings = settings;
         this.ports = ports;
         this.metrics = metrics;
-        this.assembly = new NodeAssembly(
-                new NodeAssembly.ProcessPorts(ports.clock(), ports.scheduler(), ports.planner(), ports::random, fatal));
+        this.assembly = new NodeAssembly(new NodeAssembly.ProcessPorts(
+                ports.clock(), ports.scheduler(), ports.watches(), ports.planner(), ports::random, fatal));
         ExchangeSettings defaults = ExchangeSettings.defaults();
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().ofHeap(STREAM)));
@@ -338,7 +338,7 @@ final class Layers {
 
     /** The services whose streams share a budget. */
     private void addStreamingServices(LocalReplication local, ReplicationGrpcSettings rpcs) {
-        StreamBudget budget = new StreamBudget(settings.memory().network() / 4, ports.clock(), ports.scheduler());
+        StreamBudget budget = new StreamBudget(settings.memory().network() / 4, ports.clock(), ports.watches());
         metrics.observe(budget);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         BindableService backups = new BackupGrpcService(local.backups(), ports.clock(), budget, rpcs);

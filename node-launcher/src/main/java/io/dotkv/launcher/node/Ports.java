@@ -29,9 +29,8 @@ final class Ports implements AutoCloseable {
     private final Clock clock = new SystemClock();
     private final SecureRandom secure = new SecureRandom();
     private final RandomSource random = new SeededRandom(secure.nextLong());
-    private final ThreadScheduler scheduler = new ThreadScheduler(
-            "dotkv-scheduler",
-            (thread, failure) -> LOG.error("unexpected error in a task of {}", thread.getName(), failure));
+    private final ThreadScheduler scheduler = newScheduler("dotkv-scheduler");
+    private final ThreadScheduler watches = newScheduler("dotkv-watches");
     private final ExecutorService resolver = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("dotkv-resolver").factory());
     private final ExecutorService planner = Executors.newSingleThreadExecutor(
@@ -46,12 +45,21 @@ final class Ports implements AutoCloseable {
         channels = new PeerChannels(loops, compression, security);
     }
 
+    private static ThreadScheduler newScheduler(String name) {
+        return new ThreadScheduler(name, (_, failure) -> LOG.error("unexpected error in a task of {}", name, failure));
+    }
+
     Clock clock() {
         return clock;
     }
 
     ThreadScheduler scheduler() {
         return scheduler;
+    }
+
+    /** Where watches run, apart from the detection of failures. */
+    ThreadScheduler watches() {
+        return watches;
     }
 
     /** Randomness of its own for one component. */
@@ -105,6 +113,7 @@ final class Ports implements AutoCloseable {
     public void close() {
         channels.close();
         scheduler.close();
+        watches.close();
         resolver.shutdownNow();
         planner.shutdownNow();
         loops.close();

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
  * The ports of the replication layer.
  *
  * @param scheduler for what concerns the cluster, and for alarms; shared with nobody who blocks
+ * @param watches runs all watches, so that their work does not delay what concerns the cluster
  * @param planner computes layouts, which can take a second
  * @param random for the jitter of pulls
  * @param onFatal is told why this process cannot go on as its node
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 public record ReplicationPorts(
         Clock clock,
         Scheduler scheduler,
+        Scheduler watches,
         Executor planner,
         RandomSource random,
         ReplicationSettings settings,

@@ -12,7 +12,6 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,27 +28,31 @@ import org.jspecify.annotations.Nullable;
  * Follows the clock of one replica of each watched partition, for all watches of a node together. It prefers the own
  * replica, and turns to the next when one fails. Without watches it does nothing.
  *
- * <p>On the scheduler, but for {@link #source}.
+ * <p>A storage is asked again after a rest, once it has said that its clocks may have changed. One in this process says
+ * so when they have, and any other at once. The rest lets the watches take many writes in one answer.
+ *
+ * <p>On the scheduler of the watches.
  */
 final class ClockPoller {
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long REMOTE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PLAN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long OWN_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long REMOTE_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final RequestPorts port;
     private final Scheduler scheduler;
+    private final Set<Feed> feeds = new LinkedHashSet<>();
     private final Multiset<PartitionId> wanted = TreeMultiset.create();
-    private final Map<PartitionId, Source> sources = new ConcurrentHashMap<>();
+    private final Map<PartitionId, Source> sources = new LinkedHashMap<>();
     private final Map<Avoided, Long> avoidedUntil = new LinkedHashMap<>();
     private final Map<ReplicaClient, Set<PartitionId>> plan = new LinkedHashMap<>();
     private final Set<ReplicaClient> resting = new LinkedHashSet<>();
-    private final List<Runnable> waiting = new ArrayList<>();
+
+    /** Those that have signalled no change since they were asked. */
+    private final Set<ReplicaClient> unchanged = new LinkedHashSet<>();
+
     private Map<PartitionId, Source> earlier = Map.of();
-    private long changes;
     private long wantedNanos;
-    private long plannedNanos;
-    private long comparedNanos;
     private boolean isTicking;
 
     /** The replica that serves a partition, and its clock a moment after it was asked. */
@@ -70,65 +72,46 @@ final class ClockPoller {
     ClockPoller(RequestPorts port, Scheduler scheduler) {
         this.port = port;
         this.scheduler = scheduler;
-        this.comparedNanos = port.clock().monotonicNanos();
     }
 
-    /** Any thread. */
     @Nullable
     Source source(PartitionId partition) {
         return sources.get(partition);
     }
 
-    /** Grows when a source has changed. */
-    long changes() {
-        return changes;
-    }
-
-    /** Runs a task when sources have changed since that count, or within half a second. */
-    void await(long seen, Runnable task) {
-        waiting.add(task);
-        if (seen != changes || !isTicking) {
-            wake();
-        }
-    }
-
-    void want(Collection<PartitionId> partitions) {
+    /** Wakes a watch whenever sources have changed, and twice a second. */
+    void want(Feed feed, Collection<PartitionId> partitions) {
+        feeds.add(feed);
         wanted.addAll(partitions);
         wantedNanos = port.clock().monotonicNanos();
-        plan();
-        if (!isTicking) {
+        if (isTicking) {
+            plan();
+        } else {
             tick();
         }
     }
 
-    void release(Collection<PartitionId> partitions) {
+    void release(Feed feed, Collection<PartitionId> partitions) {
+        feeds.remove(feed);
         partitions.forEach(wanted::remove);
         plan();
     }
 
-    /** A replica could not serve a partition. */
-    void avoid(PartitionId partition, ReplicaClient replica) {
-        avoidedUntil.put(new Avoided(partition, replica.node()), port.clock().monotonicNanos() + AVOID_NANOS);
-        sources.remove(partition);
+    /** A replica could not serve these partitions. */
+    void avoid(ReplicaClient replica, Set<PartitionId> partitions) {
+        for (PartitionId partition : partitions) {
+            avoidedUntil.put(
+                    new Avoided(partition, replica.node()), port.clock().monotonicNanos() + AVOID_NANOS);
+            sources.remove(partition);
+        }
+        plan.keySet().forEach(this::poll);
     }
 
     private void tick() {
-        isTicking = !wanted.isEmpty();
-        if (!isTicking || port.clock().monotonicNanos() - plannedNanos >= PLAN_NANOS) {
-            plan();
-        }
-        // Watches that open or close put the next plan off, so this has a time of its own.
-        if (!isTicking || port.clock().monotonicNanos() - comparedNanos >= PLAN_NANOS) {
-            closeGaps();
-        }
-        long askedNanos = port.clock().monotonicNanos();
-        plan.forEach((replica, partitions) -> {
-            if (resting.add(replica)) {
-                ReplicaClient.onEnd(
-                        replica.storage().clocks(partitions),
-                        outcome -> scheduler.execute(() -> polled(replica, partitions, askedNanos, outcome)));
-            }
-        });
+        isTicking = !feeds.isEmpty();
+        plan();
+        closeGaps();
+        feeds.forEach(Feed::wake);
         if (isTicking) {
             scheduler.schedule(this::tick, TICK_NANOS);
         }
@@ -148,21 +131,19 @@ final class ClockPoller {
         });
         behind.forEach(port.onUnconfirmed());
         earlier = new TreeMap<>(sources);
-        comparedNanos = port.clock().monotonicNanos();
     }
 
     private void plan() {
         Topology topology = Objects.requireNonNull(port.topology().get());
-        plannedNanos = port.clock().monotonicNanos();
-        avoidedUntil.values().removeIf(until -> until - plannedNanos <= 0);
+        long nowNanos = port.clock().monotonicNanos();
+        avoidedUntil.values().removeIf(until -> until - nowNanos <= 0);
         plan.clear();
         for (PartitionId partition : wanted.elementSet()) {
             topology.layout().readersOf(partition).stream()
                     .map(topology::replica)
                     .filter(ReplicaClient::isReachable)
                     .min(Comparator.comparingLong((ReplicaClient each) ->
-                                    avoidedUntil.getOrDefault(new Avoided(partition, each.node()), plannedNanos)
-                                            - plannedNanos)
+                                    avoidedUntil.getOrDefault(new Avoided(partition, each.node()), nowNanos) - nowNanos)
                             .thenComparing(each -> !each.isOwn()))
                     .ifPresent(replica -> plan.computeIfAbsent(replica, first -> new LinkedHashSet<>())
                             .add(partition));
@@ -170,12 +151,41 @@ final class ClockPoller {
         sources.entrySet()
                 .removeIf(each ->
                         !plan.getOrDefault(each.getValue().replica, Set.of()).contains(each.getKey()));
-        wake();
+        plan.keySet().forEach(this::poll);
+    }
+
+    private void poll(ReplicaClient replica) {
+        Set<PartitionId> partitions = plan.get(replica);
+        if (partitions == null
+                || (unchanged.contains(replica) && partitions.stream().allMatch(each -> isFresh(sources.get(each))))
+                || !resting.add(replica)) {
+            return;
+        }
+        // In this order: a change that the clocks do not show comes after the wish for a signal.
+        if (unchanged.add(replica)) {
+            var _ = replica.storage()
+                    .nextChange()
+                    .thenRun(() -> scheduler.execute(() -> pollWithout(unchanged, replica)));
+        }
+        long askedNanos = port.clock().monotonicNanos();
+        ReplicaClient.onEnd(
+                replica.storage().clocks(partitions),
+                outcome -> scheduler.execute(() -> polled(replica, partitions, askedNanos, outcome)));
+    }
+
+    private void pollWithout(Set<ReplicaClient> reason, ReplicaClient replica) {
+        reason.remove(replica);
+        poll(replica);
+    }
+
+    /** A new watch waits for a clock from after its start. */
+    private boolean isFresh(@Nullable Source source) {
+        return source != null && source.isAfter(wantedNanos);
     }
 
     private void polled(
             ReplicaClient replica, Set<PartitionId> asked, long askedNanos, Outcome<List<PartitionClock>> outcome) {
-        scheduler.schedule(() -> resting.remove(replica), replica.isOwn() ? 0 : REMOTE_NANOS);
+        scheduler.schedule(() -> pollWithout(resting, replica), replica.isOwn() ? OWN_REST_NANOS : REMOTE_REST_NANOS);
         Set<PartitionId> unanswered =
                 new LinkedHashSet<>(Sets.intersection(asked, plan.getOrDefault(replica, Set.of())));
         boolean isChanged = false;
@@ -184,20 +194,15 @@ final class ClockPoller {
                 if (clock.voting() && unanswered.remove(clock.partition())) {
                     Source source = new Source(replica, clock.clock(), askedNanos);
                     Source before = sources.put(clock.partition(), source);
-                    // A new watch waits for a clock from after its start.
-                    isChanged |= before == null || !before.isLike(source) || !before.isAfter(wantedNanos);
+                    isChanged |= !source.isLike(before) || !isFresh(before);
                 }
             }
         }
-        unanswered.forEach(partition -> avoid(partition, replica));
-        if (isChanged) {
-            changes++;
-            wake();
+        if (!unanswered.isEmpty()) {
+            avoid(replica, unanswered);
         }
-    }
-
-    private void wake() {
-        waiting.forEach(scheduler::execute);
-        waiting.clear();
+        if (isChanged) {
+            feeds.forEach(Feed::wake);
+        }
     }
 }

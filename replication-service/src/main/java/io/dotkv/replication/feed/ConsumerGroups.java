@@ -37,14 +37,20 @@ public final class ConsumerGroups {
         this.clock = clock;
     }
 
-    /** Makes a consumer a member for some seconds. The first one creates the group. Returns the group with it. */
-    CompletionStage<Result<ConsumerGroup>> join(Candidate who, long deadlineNanos) {
-        return Result.then(
-                keys.read(who.row(), deadlineNanos), read -> join(who, new ConsumerGroup(read.group()), deadlineNanos));
+    /**
+     * Makes a consumer a member for some seconds. The first one creates the group. Returns the group with it.
+     *
+     * @param known an earlier state of the group, which saves a read
+     */
+    CompletionStage<Result<ConsumerGroup>> join(Candidate who, Optional<ConsumerGroup> known, long deadlineNanos) {
+        return known.isPresent()
+                ? join(who, known.get(), deadlineNanos)
+                : Result.then(
+                        keys.read(who.row(), deadlineNanos),
+                        read -> join(who, new ConsumerGroup(read.group()), deadlineNanos));
     }
 
-    /** The same, if an earlier state of the group is known. */
-    CompletionStage<Result<ConsumerGroup>> join(Candidate who, ConsumerGroup known, long deadlineNanos) {
+    private CompletionStage<Result<ConsumerGroup>> join(Candidate who, ConsumerGroup known, long deadlineNanos) {
         if (!known.exists()) {
             Transaction create = ConsumerGroup.create(who.filter, who.group.user(), who.partitions, clock.wallMillis());
             return change(who, create, deadlineNanos, created -> join(who, created, deadlineNanos));

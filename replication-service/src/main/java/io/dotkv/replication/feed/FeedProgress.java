@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class FeedProgress {
     private final boolean isStates;
     private final Function<PartitionId, ClockPoller.@Nullable Source> sources;
+    private final long beganNanos;
 
     /** The partition that was served longest ago comes first. */
     private final LinkedHashMap<PartitionId, Followed> followed = new LinkedHashMap<>();
@@ -50,9 +51,20 @@ final class FeedProgress {
         private @Nullable DotSet awaited;
     }
 
-    FeedProgress(FeedFilter filter, Function<PartitionId, ClockPoller.@Nullable Source> sources) {
+    FeedProgress(FeedFilter filter, Function<PartitionId, ClockPoller.@Nullable Source> sources, long beganNanos) {
         this.isStates = filter.mode() == FeedFilter.Mode.STATES;
         this.sources = sources;
+        this.beganNanos = beganNanos;
+    }
+
+    boolean hasSource(PartitionId partition) {
+        return sources.apply(partition) != null;
+    }
+
+    /** A clock that was polled for another watch can lack writes from before this one. */
+    private ClockPoller.@Nullable Source source(PartitionId partition) {
+        ClockPoller.Source polled = sources.apply(partition);
+        return polled != null && polled.isAfter(beganNanos) ? polled : null;
     }
 
     /** Follows exactly these partitions. New ones begin at the given position, or now if there is none. */
@@ -79,7 +91,7 @@ final class FeedProgress {
     List<Behind> behind() {
         List<Behind> behind = new ArrayList<>();
         followed.forEach((partition, each) -> {
-            ClockPoller.Source source = sources.apply(partition);
+            ClockPoller.Source source = source(partition);
             if (source == null || source.isLike(each.exhausted)) {
                 return;
             }
@@ -142,7 +154,7 @@ final class FeedProgress {
     /** Notes that there are no more changes at this time, where that is so and a majority can be reached. */
     void currentAt(long wallMillis, Predicate<PartitionId> isAvailable) {
         followed.forEach((partition, each) -> {
-            ClockPoller.Source source = sources.apply(partition);
+            ClockPoller.Source source = source(partition);
             if (source != null
                     && each.position != null
                     && has(each.position, source.clock())

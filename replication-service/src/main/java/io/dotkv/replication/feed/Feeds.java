@@ -15,14 +15,17 @@ import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.api.feed.KeyChange;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Opens the watches of a node. Any thread. */
@@ -35,21 +38,19 @@ public final class Feeds {
 
     private static final String SUBJECT = "The watch";
 
-    final RequestPorts port;
-    final Scheduler scheduler;
-    final StrictKeys keys;
-    final ClockPoller poller;
+    private final RequestPorts port;
+    private final Feed.Shared shared;
     private final Semaphore room = new Semaphore(MOST_WATCHES);
 
+    /** @param scheduler runs all watches */
     public Feeds(RequestPorts port, Scheduler scheduler, StrictKeys keys) {
+        ConsumerGroups groups = new ConsumerGroups(keys, () -> topology().tokens(), port.clock());
         this.port = port;
-        this.scheduler = scheduler;
-        this.keys = keys;
-        this.poller = new ClockPoller(port, scheduler);
+        this.shared = new Feed.Shared(port, scheduler, keys, groups, new ClockPoller(port, scheduler));
     }
 
     public ConsumerGroups groups() {
-        return new ConsumerGroups(keys, () -> topology().tokens(), port.clock());
+        return shared.groups();
     }
 
     /** A feed that is to be closed, or why there is none. */
@@ -79,8 +80,7 @@ public final class Feeds {
                 : IntStream.range(0, topology.partitioning().partitions())
                         .mapToObj(PartitionId::new)
                         .toList();
-        return new Result.Done<>(new Feed(
-                this,
+        return new Result.Done<>(begin(
                 watch,
                 partitions,
                 space,
@@ -89,9 +89,25 @@ public final class Feeds {
                         : Optional.of(known.getOrDefault(partition, FeedPosition.BEGINNING))));
     }
 
-    void closed(List<PartitionId> partitions) {
-        room.release();
-        scheduler.execute(() -> poller.release(partitions));
+    private Feed begin(
+            Watch watch,
+            List<PartitionId> partitions,
+            AnswerSpace space,
+            Function<PartitionId, Optional<FeedPosition>> start) {
+        long nowNanos = port.clock().monotonicNanos();
+        Optional<ConsumerGroups.Candidate> member = watch.start() instanceof Watch.InGroup group
+                ? Optional.of(new ConsumerGroups.Candidate(group, shared.keys().newName(), watch.hash(), partitions))
+                : Optional.empty();
+        FeedProgress progress = new FeedProgress(watch.filter(), shared.poller()::source, nowNanos);
+        progress.follow(member.isPresent() ? Set.of() : new LinkedHashSet<>(partitions), start);
+        WatchCoordination core = new WatchCoordination(watch, partitions, progress, member, nowNanos);
+        Feed feed = new Feed(shared, core, space, closed -> {
+            room.release();
+            shared.scheduler().execute(() -> shared.poller().release(closed, partitions));
+            member.ifPresent(shared::leave);
+        });
+        shared.scheduler().execute(() -> shared.poller().want(feed, partitions));
+        return feed;
     }
 
     /** The id of the cluster, once a watch is open. */
@@ -99,7 +115,7 @@ public final class Feeds {
         return topology().agreement().clusterId();
     }
 
-    Topology topology() {
+    private Topology topology() {
         return Objects.requireNonNull(port.topology().get());
     }
 

@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,54 +17,45 @@ import org.jspecify.annotations.Nullable;
  * The membership of one watch in its consumer group. A member that cannot renew it keeps its partitions. Two members
  * then deliver them, which loses nothing.
  *
- * <p>One thread at a time, but for {@link #leave}.
+ * <p>One thread at a time.
  */
 final class GroupMember {
     private static final long RENEW_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private final Feeds feeds;
     private final ConsumerGroups.Candidate self;
     private final FeedProgress progress;
     private @Nullable ConsumerGroup joined;
     private long dueNanos;
     private long tokens;
-    private volatile boolean hasLeft;
 
-    GroupMember(Feeds feeds, ConsumerGroups.Candidate self, FeedProgress progress) {
-        this.feeds = feeds;
+    GroupMember(ConsumerGroups.Candidate self, FeedProgress progress, long nowNanos) {
         this.self = self;
         this.progress = progress;
-        this.dueNanos = nowNanos();
+        this.dueNanos = nowNanos;
     }
 
-    boolean isDue() {
-        return nowNanos() - dueNanos >= 0;
+    boolean isDue(long nowNanos) {
+        return nowNanos - dueNanos >= 0;
     }
 
     boolean hasJoined() {
         return joined != null;
     }
 
-    /** Joins the group or stays in it, and follows the share of this member. Tells why the watch ends, if it does. */
-    CompletionStage<Optional<Failure>> renew() {
-        long deadlineNanos = nowNanos() + CALL_NANOS;
-        CompletionStage<Result<ConsumerGroup>> join = joined == null
-                ? feeds.groups().join(self, deadlineNanos)
-                : feeds.groups().join(self, joined, deadlineNanos);
-        return join.thenApply(result -> {
-            dueNanos = nowNanos() + RENEW_NANOS;
-            if (hasLeft) {
-                leave();
+    WatchEffect renewal() {
+        return new WatchEffect.Join(self, Optional.ofNullable(joined));
+    }
+
+    /** Follows the share that a renewal has given this member. Tells why the watch ends, if it does. */
+    Optional<Failure> renewed(Result<ConsumerGroup> result, Topology topology, long nowNanos) {
+        dueNanos = nowNanos + RENEW_NANOS;
+        return switch (result) {
+            case Result.Done<ConsumerGroup>(ConsumerGroup group) -> {
+                follow(group);
+                yield Optional.empty();
             }
-            return switch (result) {
-                case Result.Done<ConsumerGroup>(ConsumerGroup group) -> {
-                    follow(group);
-                    yield Optional.empty();
-                }
-                case Result.Failed<ConsumerGroup> failed -> ending(failed);
-            };
-        });
+            case Result.Failed<ConsumerGroup> failed -> ending(failed, topology);
+        };
     }
 
     private void follow(ConsumerGroup group) {
@@ -81,14 +71,13 @@ final class GroupMember {
     }
 
     /** The deadline of a join is not the client's: a join that was slow is tried again. */
-    private Optional<Failure> ending(Result.Failed<?> failed) {
+    private Optional<Failure> ending(Result.Failed<?> failed, Topology topology) {
         Failure.Reason reason = failed.failure().reason();
         if (joined != null) {
             return reason == Failure.Reason.FOREIGN_GROUP ? Optional.of(failed.failure()) : Optional.empty();
         } else if (reason != Failure.Reason.DEADLINE && !failed.isUnknown()) {
             return Optional.of(failed.failure());
         }
-        Topology topology = feeds.topology();
         return topology.hasMajority(topology.partitionOf(self.row()))
                 ? Optional.empty()
                 : Optional.of(new Failure(
@@ -101,15 +90,5 @@ final class GroupMember {
     Bytes nextGeneration() {
         long version = Objects.requireNonNull(joined).keys().version();
         return new Generation(version, ++tokens).encode(self.group().name());
-    }
-
-    /** Any thread. */
-    void leave() {
-        hasLeft = true;
-        var _ = feeds.groups().leave(self, nowNanos() + CALL_NANOS);
-    }
-
-    private long nowNanos() {
-        return feeds.port.clock().monotonicNanos();
     }
 }

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Names the coordinator of a write in the response headers. A write that is not answered at once has them sent ahead of
@@ -41,13 +42,13 @@ public final class CoordinatorHeader implements ServerInterceptor {
     private final Clock clock;
     private final Scheduler scheduler;
     private final Queue<Announced<?, ?>> begun = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isLookDue = new AtomicBoolean();
 
-    /** For the calls of this node; looks for late ones from now on. */
+    /** For the calls of this node. */
     public CoordinatorHeader(String node, Clock clock, Scheduler scheduler) {
         this.node = node;
         this.clock = clock;
         this.scheduler = scheduler;
-        scheduler.schedule(this::announceLate, LOOK_NANOS);
     }
 
     @Override
@@ -57,6 +58,7 @@ public final class CoordinatorHeader implements ServerInterceptor {
         }
         Announced<Q, R> announced = new Announced<>(call, node, clock.monotonicNanos());
         begun.add(announced);
+        lookSoon();
         return next.startCall(announced, headers);
     }
 
@@ -69,7 +71,16 @@ public final class CoordinatorHeader implements ServerInterceptor {
             begun.remove();
             first.announce();
         }
-        scheduler.schedule(this::announceLate, LOOK_NANOS);
+        isLookDue.set(false);
+        if (!begun.isEmpty()) {
+            lookSoon();
+        }
+    }
+
+    private void lookSoon() {
+        if (!isLookDue.get() && isLookDue.compareAndSet(false, true)) {
+            scheduler.schedule(this::announceLate, LOOK_NANOS);
+        }
     }
 
     /** A call whose headers go out once: before its answer, or with it. */

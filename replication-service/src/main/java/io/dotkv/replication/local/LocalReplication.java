@@ -57,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  * storage and lets it pull from its peers what it misses.
  *
  * <p>Requests run on the threads that bring them and their answers in; there is no thread of its own. What concerns the
- * cluster (views, assignments, pulls) runs on the scheduler, one thing at a time.
+ * cluster (views, assignments, pulls) runs on the scheduler, one thing at a time. Watches have a scheduler of their
+ * own.
  */
 public final class LocalReplication implements Replication, AutoCloseable {
     private final RequestCounters counters = new RequestCounters();
@@ -106,7 +107,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
         this.fallbacks = new FallbackProposer(cluster);
         this.strict = new StrictKeys(requests, ports.random().fork());
-        this.feeds = new Feeds(requests, ports.scheduler(), strict);
+        this.feeds = new Feeds(requests, ports.watches(), strict);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
     }

@@ -41,7 +41,13 @@ public final class SingleNode implements AutoCloseable {
             (_, member) -> Optional.empty(),
             member -> {},
             new ReplicationPorts(
-                    CLOCK, scheduler, Runnable::run, new SeededRandom(2), ReplicationSettings.DEFAULTS, why -> {}));
+                    CLOCK,
+                    scheduler,
+                    scheduler,
+                    Runnable::run,
+                    new SeededRandom(2),
+                    ReplicationSettings.DEFAULTS,
+                    why -> {}));
     private final Served served = new Served(replication, replication.admin(), ReplicationGrpcSettings.defaults());
 
     /** A node that takes writes. */

@@ -46,7 +46,7 @@ class RebalanceWorkTest {
     private final RebalanceWork work = new RebalanceWork(
             cluster,
             new ReplicationPorts(
-                    time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
+                    time, time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
 
     /** A storage that knows the newest layout, and votes unless it catches up. */
     private final class Answering extends UnreachableStorage {

@@ -130,6 +130,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public CompletionStage<?> nextChange() {
+        return real.nextChange();
+    }
+
+    @Override
     public boolean isReachable() {
         return real.isReachable();
     }

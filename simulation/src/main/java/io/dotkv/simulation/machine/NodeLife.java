@@ -56,7 +56,12 @@ final class NodeLife {
         this.endpoint = endpoint;
         this.beganNanos = context.time().monotonicNanos();
         this.layers = new NodeAssembly(new NodeAssembly.ProcessPorts(
-                clock, endpoint.scheduler(), endpoint.scheduler()::execute, random::fork, failed));
+                clock,
+                endpoint.scheduler(),
+                endpoint.scheduler(),
+                endpoint.scheduler()::execute,
+                random::fork,
+                failed));
         LocalStorage storage = layers.storage(
                 context.fittings().engine(id, mounted.engine()),
                 mounted.identities(),

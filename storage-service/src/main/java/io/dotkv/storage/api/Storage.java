@@ -8,6 +8,7 @@ import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -95,6 +96,14 @@ public interface Storage extends AutoCloseable {
 
     /** What this storage is and holds. */
     CompletionStage<Outcome<StorageDescription>> describe();
+
+    /**
+     * Completes when the clocks may be others than at this call. A storage of another process cannot tell, and
+     * completes it at once.
+     */
+    default CompletionStage<?> nextChange() {
+        return CompletableFuture.completedFuture(true);
+    }
 
     /** Whether calls have a chance: false for a remote storage without a connection. */
     boolean isReachable();

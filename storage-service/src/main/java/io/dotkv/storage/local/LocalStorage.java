@@ -37,6 +37,7 @@ import io.dotkv.storage.ports.Workers;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.shard.ChangeSignal;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
@@ -78,6 +79,7 @@ public final class LocalStorage implements Storage {
     private final HintStore hints;
     private final PaxosCalls paxos;
     private final Quarantine quarantine = new Quarantine();
+    private final ChangeSignal signal = new ChangeSignal();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -101,6 +103,7 @@ public final class LocalStorage implements Storage {
             ShardDriver driver = environment.workers().shardDriver("dotkv-shard-" + index);
             shards.add(new Shard(engine, settings.shards(), engineHealth, environment.clock(), driver));
             shards.getLast().onDamage(quarantine::note);
+            shards.getLast().onChange(signal::fire);
         }
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
@@ -357,6 +360,11 @@ public final class LocalStorage implements Storage {
 
     private int queued() {
         return readers.queued() + shards.stream().mapToInt(Shard::queued).sum();
+    }
+
+    @Override
+    public CompletionStage<?> nextChange() {
+        return signal.next();
     }
 
     @Override

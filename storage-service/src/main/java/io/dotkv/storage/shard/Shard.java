@@ -59,6 +59,7 @@ public final class Shard {
     /** Whether the last batch was written and not synced. */
     private boolean isLogAhead;
 
+    private Runnable onChange = () -> {};
     private volatile IntConsumer onCommit = _ -> {};
     private volatile boolean stopping;
     private volatile boolean finished;
@@ -83,6 +84,11 @@ public final class Shard {
         onCommit = listener;
     }
 
+    /** Sets, before the start, who is told when readers may see other clocks or other replicas. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
     /** Sets who is told of the damaged rows that upkeep meets, on the thread of the shard. */
     public void onDamage(Consumer<Key> listener) {
         upkeep.onDamage(listener);
@@ -91,6 +97,7 @@ public final class Shard {
     /** Replaces the replicas that get upkeep. */
     public void own(Collection<Replica> owned) {
         upkeep.own(owned);
+        onChange.run();
     }
 
     /** Queues a write, which is refused as well while the engine is stalled. */
@@ -220,6 +227,7 @@ public final class Shard {
             return;
         }
         begun.forEach(task -> end(task::durable));
+        onChange.run();
         onCommit.accept(begun.size());
         begun.clear();
         changed.clear();
@@ -251,8 +259,12 @@ public final class Shard {
         }
     }
 
-    /** @param isPromised whether somebody is told that the changes, or earlier ones, are durable */
-    private void write(Collection<Replica> written, boolean isPromised) {
+    /**
+     * Returns whether anything was written.
+     *
+     * @param isPromised whether somebody is told that the changes, or earlier ones, are durable
+     */
+    private boolean write(Collection<Replica> written, boolean isPromised) {
         Engine.Batch batch = new Engine.Batch();
         List<Replica> flushed = new ArrayList<>(written.size());
         for (Replica replica : written) {
@@ -271,6 +283,7 @@ public final class Shard {
             engine.sync();
             isLogAhead = false;
         }
+        return !flushed.isEmpty();
     }
 
     /** In how many nanoseconds upkeep is due; 0 or less when it is. */
@@ -291,7 +304,9 @@ public final class Shard {
             ShardMaintenance.Portion portion = upkeep.stage();
             isMore = portion.isMore();
             // What is lost of upkeep is done again, but for events.
-            write(portion.replicas(), portion.replicas().stream().anyMatch(Replica::hasNewEvents));
+            if (write(portion.replicas(), portion.replicas().stream().anyMatch(Replica::hasNewEvents))) {
+                onChange.run();
+            }
         } catch (EngineException e) {
             engineHealth.fail(e);
         }
