@@ -15,7 +15,7 @@ class ReplicationSettingsTest {
 
     @Test
     void aWitherChangesOneComponent() throws ReflectiveOperationException {
-        assertThat(changed(DEFAULTS.with(new ReplicationSettings.Requests(1, 2, 3, 4, 5))))
+        assertThat(changed(DEFAULTS.with(new ReplicationSettings.Requests(1, 2, 3, 4, 5, 6))))
                 .containsExactly("requests");
         assertThat(changed(DEFAULTS.with(new ReplicationSettings.Calls(1, 2)))).containsExactly("calls");
         assertThat(changed(DEFAULTS.with(new ReplicationSettings.Timing(1, 2, 3))))
@@ -25,11 +25,12 @@ class ReplicationSettingsTest {
         assertThat(changed(DEFAULTS.with(new ReplicationSettings.Moves(1, false, 2))))
                 .containsExactly("moves");
         assertThat(changed(DEFAULTS.with(new ScrubSettings(1_000_000_000, 1)))).containsExactly("scrub");
-        assertThat(DEFAULTS.requests().withMaxBytes(7))
+        assertThat(DEFAULTS.requests().withMaxBytes(7, 8))
                 .isEqualTo(new ReplicationSettings.Requests(
                         DEFAULTS.requests().max(),
                         7,
                         DEFAULTS.requests().maxScans(),
+                        8,
                         DEFAULTS.requests().pageBytes(),
                         DEFAULTS.requests().maxRepairs()));
     }

@@ -1,8 +1,6 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Cluster;
-import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.grpc.ClusterGrpcService;
 import io.dotkv.cluster.grpc.GrpcClusterTransport;
 import io.dotkv.cluster.grpc.RemoteCluster;
@@ -18,53 +16,31 @@ import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.node.NodeAssembly;
-import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
-import io.dotkv.proto.node.v1.NodeServiceGrpc;
-import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.dotkv.replication.api.ReplicationSettings;
-import io.dotkv.replication.backup.grpc.BackupGrpcService;
-import io.dotkv.replication.feed.grpc.FeedGrpcService;
-import io.dotkv.replication.grpc.CoordinatorHeader;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
-import io.dotkv.replication.grpc.LayoutHeader;
-import io.dotkv.replication.grpc.ReplicationGrpcService;
-import io.dotkv.replication.grpc.ReplicationGrpcSettings;
-import io.dotkv.replication.grpc.codec.RequestIds;
-import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.local.LocalReplication;
-import io.dotkv.replication.strict.grpc.LockGrpcService;
-import io.dotkv.replication.strict.grpc.StrictGrpcService;
-import io.dotkv.security.GroupUsers;
+import io.dotkv.server.CallObservers;
+import io.dotkv.server.LayerService;
 import io.dotkv.server.connection.FileLimits;
-import io.dotkv.server.connection.UnreadStreams;
-import io.dotkv.server.limits.MemoryPlan;
-import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.grpc.StorageGrpcService;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
-import io.dotkv.storage.grpc.exchange.MemoryQuotas;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
-import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.rocksdb.RocksEngine;
 import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.storage.system.ThreadWorkers;
-import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import io.dotkv.telemetry.trace.Diagnostics;
 import io.dotkv.wire.HostPort;
 import io.dotkv.wire.identity.Identification;
-import io.dotkv.wire.identity.IdentityCheck;
 import io.grpc.BindableService;
 import io.grpc.Channel;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,14 +61,6 @@ import org.slf4j.LoggerFactory;
 final class Layers {
     private static final Logger LOG = LoggerFactory.getLogger(Layers.class);
 
-    /* Which part of the heap each may fill: together well below the whole, since what one holds the next one holds as
-     * well. */
-    private static final int REQUESTS = 5;
-    private static final int PER_REPLICA = 10;
-    private static final int QUEUES = 10;
-    private static final int STREAM = 32;
-    private static final int PIPELINE_ANSWERS = 20;
-
     private final NodeSettings settings;
     private final Ports ports;
     private final NodeMetrics metrics;
@@ -100,7 +68,7 @@ final class Layers {
     private final ExchangeSettings exchange;
     private final PeerStorages peers;
     private final Diagnostics diagnostics;
-    private final List<BindableService> services = new ArrayList<>();
+    private final List<LayerService> services = new ArrayList<>();
     private volatile NodeIdentity self = NodeIdentity.UNKNOWN;
     private @Nullable LocalStorage storage;
     private @Nullable LocalGossip gossip;
@@ -116,7 +84,7 @@ final class Layers {
                 ports.clock(), ports.scheduler(), ports.watches(), ports.planner(), ports::random, fatal));
         ExchangeSettings defaults = ExchangeSettings.defaults();
         this.exchange =
-                defaults.with(defaults.inFlight().withBytes(settings.memory().ofHeap(STREAM)));
+                defaults.with(defaults.inFlight().withBytes(settings.memory().exchangeBytes()));
         this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange);
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
@@ -142,23 +110,11 @@ final class Layers {
         }
         metrics.identify(this::clusterId);
         metrics.observe(storage, gossip, cluster, replication);
-        services.replaceAll(metrics::metered);
-        services.replaceAll(diagnostics::observed);
-        services.add(diagnostics.service());
-        services.replaceAll(this::identified);
+        offer(diagnostics.service(), storage != null ? storage::identity : this::self);
     }
 
-    /** A service that refuses calls for other nodes than the one that its layer works for. */
-    private BindableService identified(BindableService service) {
-        ServerServiceDefinition definition = service.bindService();
-        Supplier<NodeIdentity> own = switch (definition.getServiceDescriptor().getName()) {
-            case StorageServiceGrpc.SERVICE_NAME, NodeServiceGrpc.SERVICE_NAME ->
-                storage != null ? storage::identity : this::self;
-            case GossipServiceGrpc.SERVICE_NAME -> Objects.requireNonNull(gossip)::identity;
-            default -> this::self;
-        };
-        ServerServiceDefinition checked = ServerInterceptors.intercept(definition, new IdentityCheck(own));
-        return () -> checked;
+    private void offer(BindableService service, Supplier<NodeIdentity> own) {
+        services.add(LayerService.of(service, own));
     }
 
     /** This node, as its cluster layer has shown it. */
@@ -178,19 +134,18 @@ final class Layers {
         ports.security().follow(members);
     }
 
-    /** The settings that can be changed while the node runs. */
-    LiveSettings live() {
-        return diagnostics.live();
-    }
-
     /** Begins to work, once other nodes can call. */
     void start() {
         assembly.start();
     }
 
     /** The services to offer. */
-    List<BindableService> services() {
+    List<LayerService> services() {
         return services;
+    }
+
+    CallObservers observers() {
+        return new CallObservers(metrics.tracers(), List.of(diagnostics.interceptor()), metrics::interceptorsOf);
     }
 
     @Nullable
@@ -213,29 +168,20 @@ final class Layers {
         IdentityStore identity = inMemory
                 ? new MemoryIdentityStore()
                 : new FileIdentityStore(NodeSettings.identityIn(settings.data()), choice.acceptsCopy());
-        StorageSettings usual = StorageSettings.defaults(
-                choice.durability(), Runtime.getRuntime().availableProcessors());
-        KeyLimits limits =
-                usual.replicas().keyLimits().withSiblings(choice.maxSiblings()).withLeafBytes(settings.maxKeyBytes());
-        long queueBytes = settings.memory().ofHeap(QUEUES) / usual.threads().shards();
         storage = assembly.storage(
                 metrics.metered(engine),
                 identity,
-                usual.with(usual.replicas().withKeyLimits(limits).with(choice.retention()))
-                        .with(usual.shards().withQueueBytes(queueBytes)),
+                settings.storageSettings(),
                 Ports.machineBoot(),
                 new ThreadWorkers());
-        services.add(new StorageGrpcService(
-                storage,
-                ports.exchange().with(diagnostics.tracer()),
-                exchange,
-                settings.facts(live()),
-                memoryShares()));
-    }
-
-    private MemoryQuotas memoryShares() {
-        MemoryPlan plan = settings.memory();
-        return new MemoryQuotas(plan.limit(), plan.heap(), plan.blockCache(), plan.memtables(), plan.network());
+        offer(
+                new StorageGrpcService(
+                        storage,
+                        ports.exchange().with(diagnostics.tracer()),
+                        exchange,
+                        settings.facts(diagnostics.live()),
+                        settings.memoryQuotas()),
+                storage::identity);
     }
 
     private void buildGossip() throws IOException {
@@ -243,7 +189,7 @@ final class Layers {
                 settings.name().name(),
                 new GrpcGossipTransport(this::gossipChannel),
                 new FileGenerationStore(settings.data()));
-        services.add(new GossipGrpcService(gossip));
+        offer(new GossipGrpcService(gossip), gossip::identity);
     }
 
     private Channel gossipChannel(Peer peer) {
@@ -276,22 +222,15 @@ final class Layers {
         store.lock();
         assembly.onClose(() -> release(store));
         cluster = assembly.cluster(
-                clusterSettings(),
+                settings.cluster(),
                 store,
                 news,
                 metrics.metered(new GrpcClusterTransport(this::clusterChannel, ports.resolver())),
                 ports::secureBytes);
         follow(cluster);
-        services.add(
-                new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner(), ports.channels()::mismatches));
-    }
-
-    private ClusterSettings clusterSettings() {
-        ClusterSettings defaults =
-                ClusterSettings.defaults(settings.name(), addresses(), settings.seeds(), settings.expect());
-        NodeSettings.LayoutChoice layout = settings.layout();
-        return defaults.with(defaults.own().with(layout.role()))
-                .with(defaults.forming().withLayout(layout.partitions(), layout.replicas()));
+        offer(
+                new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner(), ports.channels()::mismatches),
+                this::self);
     }
 
     private static void release(FileClusterStore store) {
@@ -311,40 +250,14 @@ final class Layers {
                         .map(address -> peers.own(settings.name().name(), this::self, address.toString()));
         assembly.onClose(peers::close);
         LocalReplication local = assembly.replication(
-                members, own, peers, new GrpcPullPrompt(this::replicationChannel), replicationSettings());
+                members, own, peers, new GrpcPullPrompt(this::replicationChannel), settings.replication());
         replication = local;
         if (settings.metrics().hasCanary()) {
             assembly.onStart(
                     new Canary(local, ports.clock(), ports.scheduler(), ports.random(), metrics.canary())::start);
         }
-        ReplicationLimits.register(live(), local, settings.live(), settings.scrub());
-        NodeSettings.RequestLimits limits = settings.requests();
-        ReplicationGrpcSettings rpcs = new ReplicationGrpcSettings(
-                ReplicationLimits.defaultDeadline(live(), limits.defaultDeadline()),
-                ReplicationLimits.maxDeadline(live(), limits.maxDeadline()),
-                limits.maxValueBytes(),
-                ReplicationGrpcSettings.defaults().pipelineInFlight(),
-                settings.memory().ofHeap(PIPELINE_ANSWERS),
-                limits.isSloppy());
-        BindableService service = new ReplicationGrpcService(
-                metrics.metered(local), local.admin(), ports.clock(), new RequestIds(ports.random()), rpcs);
-        CoordinatorHeader header = new CoordinatorHeader(settings.name().name(), ports.clock(), ports.scheduler());
-        LayoutHeader layout = new LayoutHeader(local::layoutVersion);
-        services.add(() -> ServerInterceptors.intercept(service, header, layout));
-        services.add(new StrictGrpcService(local.strict(), local, ports.clock(), rpcs));
-        services.add(new LockGrpcService(local.strict(), ports.clock(), rpcs));
-        addStreamingServices(local, rpcs);
-    }
-
-    /** The services whose streams share a budget. */
-    private void addStreamingServices(LocalReplication local, ReplicationGrpcSettings rpcs) {
-        StreamBudget budget = new StreamBudget(settings.memory().network() / 4, ports.clock(), ports.watches());
-        metrics.observe(budget);
-        UnreadStreams unread = new UnreadStreams(ports.scheduler());
-        BindableService backups = new BackupGrpcService(local.backups(), ports.clock(), budget, rpcs);
-        BindableService feeds = new FeedGrpcService(local.feeds(), ports.clock(), budget, rpcs, GroupUsers::of);
-        services.add(() -> ServerInterceptors.intercept(backups, unread));
-        services.add(() -> ServerInterceptors.intercept(feeds, unread));
+        ReplicationLimits.register(diagnostics.live(), local, settings.live(), settings.scrub());
+        services.addAll(new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics.live()));
     }
 
     private Cluster attach() {
@@ -357,19 +270,6 @@ final class Layers {
         assembly.onStart(attached::start);
         assembly.onClose(attached::close);
         return attached;
-    }
-
-    private Addresses addresses() {
-        String here = settings.advertise().toString();
-        return new Addresses(
-                settings.runs(Service.STORAGE)
-                        ? Optional.of(here)
-                        : settings.remote().storage().map(HostPort::toString),
-                settings.runs(Service.GOSSIP)
-                        ? Optional.of(here)
-                        : settings.remote().gossip().map(HostPort::toString),
-                Optional.of(here),
-                settings.runs(Service.REPLICATION) ? Optional.of(here) : Optional.empty());
     }
 
     private static String addressOf(Optional<HostPort> address) {
@@ -391,13 +291,5 @@ final class Layers {
     /** Ends what does not depend on the network any more, from the top down. */
     void close() {
         assembly.close();
-    }
-
-    private ReplicationSettings replicationSettings() {
-        ReplicationSettings defaults = ReplicationSettings.DEFAULTS;
-        return defaults.with(settings.scrub())
-                .with(settings.layout().moves())
-                .with(defaults.requests().withMaxBytes(settings.memory().ofHeap(REQUESTS)))
-                .with(defaults.calls().withMaxBytes(settings.memory().ofHeap(PER_REPLICA)));
     }
 }

@@ -9,6 +9,7 @@ import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.NodeServer;
+import io.dotkv.server.ServerSettings;
 import io.dotkv.server.connection.FileLimits;
 import io.dotkv.server.limits.OwnMemory;
 import io.dotkv.storage.api.engine.EngineException;
@@ -72,13 +73,11 @@ final class Node {
         this.layers = new Layers(settings, ports, metrics, this::fail);
         layers.build();
         this.server = new NodeServer(
-                settings.listen().socketAddress(),
+                new ServerSettings(settings.listen().socketAddress(), settings.wireCompression(), settings.memory()),
                 ports.loops(),
                 security,
-                settings.wireCompression(),
-                settings.memory(),
                 layers.services(),
-                metrics.tracers());
+                layers.observers());
     }
 
     /** Runs a node until the process is told to end; the exit code. */

@@ -1,5 +1,7 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ReplicationSettings;
@@ -7,8 +9,10 @@ import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.security.SecuritySettings;
 import io.dotkv.server.WireCompression;
 import io.dotkv.server.limits.MemoryPlan;
+import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.feed.Retention;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
+import io.dotkv.storage.grpc.exchange.MemoryQuotas;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.telemetry.live.InitialSettings;
@@ -102,6 +106,48 @@ record NodeSettings(
             shared.put("max-deadline-ms", Long.toString(requests.maxDeadline().toMillis()));
         }
         return new ProcessInfo(version == null ? "" : version, FolderFormat.CURRENT, current.over(shared));
+    }
+
+    /** The settings of the storage layer. */
+    StorageSettings storageSettings() {
+        StorageSettings usual = StorageSettings.defaults(
+                storage.durability(), Runtime.getRuntime().availableProcessors());
+        KeyLimits limits =
+                usual.replicas().keyLimits().withSiblings(storage.maxSiblings()).withLeafBytes(maxKeyBytes());
+        return usual.with(usual.replicas().withKeyLimits(limits).with(storage.retention()))
+                .with(usual.shards()
+                        .withQueueBytes(
+                                memory.shardQueueBytes() / usual.threads().shards()));
+    }
+
+    /** The settings of the cluster layer. */
+    ClusterSettings cluster() {
+        ClusterSettings defaults = ClusterSettings.defaults(name, addresses(), seeds, expect);
+        return defaults.with(defaults.own().with(layout.role()))
+                .with(defaults.forming().withLayout(layout.partitions(), layout.replicas()));
+    }
+
+    private Addresses addresses() {
+        String here = advertise.toString();
+        return new Addresses(
+                runs(Service.STORAGE) ? Optional.of(here) : remote.storage().map(HostPort::toString),
+                runs(Service.GOSSIP) ? Optional.of(here) : remote.gossip().map(HostPort::toString),
+                Optional.of(here),
+                runs(Service.REPLICATION) ? Optional.of(here) : Optional.empty());
+    }
+
+    /** The settings of the replication layer. */
+    ReplicationSettings replication() {
+        ReplicationSettings defaults = ReplicationSettings.DEFAULTS;
+        return defaults.with(scrub)
+                .with(layout.moves())
+                .with(defaults.requests().withMaxBytes(memory.requestBytes(), memory.scanBytes()))
+                .with(defaults.calls().withMaxBytes(memory.replicaCallBytes()));
+    }
+
+    MemoryQuotas memoryQuotas() {
+        return new MemoryQuotas(
+                memory.limit(), memory.heap(), memory.blockCache(), memory.memtables(), memory.network());
     }
 
     boolean runs(Service service) {

@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.replication.api.StorageDirectory;
+import io.dotkv.server.PeerChannels;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.RemoteStorage;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;

@@ -7,6 +7,7 @@ import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
+import io.dotkv.server.PeerChannels;
 import io.dotkv.server.WireCompression;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import java.io.IOException;

@@ -65,7 +65,13 @@ class DataFolderTest {
 
         Started(NodeSettings settings) throws IOException {
             DataFolder.prepare(settings);
-            ports = new Ports(1, settings.wireCompression(), NodeSecurity.none());
+            ports = new Ports(
+                    1,
+                    settings.wireCompression(),
+                    NodeSecurity.open(
+                            settings.security(),
+                            settings.data(),
+                            settings.memory().userBytes()));
             layers = new Layers(
                     settings,
                     ports,

@@ -7,8 +7,11 @@ import io.dotkv.client.Channels;
 import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.CallObservers;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.NodeServer;
+import io.dotkv.server.PeerChannels;
+import io.dotkv.server.ServerSettings;
 import io.dotkv.server.WireCompression;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.HostPort;
@@ -20,9 +23,11 @@ import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,20 +51,22 @@ class ListeningTest {
         "*, 127.0.0.1",
         "*, localhost"
     })
-    void nodesAndClientsReachANodeAtEveryAddressThatItListensOn(String listen, String called) throws Exception {
+    void nodesAndClientsReachANodeAtEveryAddressThatItListensOn(String listen, String called, @TempDir Path data)
+            throws Exception {
         assumeTrue(!(listen + called).contains("[") || hasIpv6(), "this machine has no IPv6");
         EventLoops loops = new EventLoops(1);
+        HostPort own = HostPort.parse(listen + ":0");
+        NodeSecurity security =
+                NodeSecurity.open(new SecurityOptions().settings("n1", HostPort.parse("127.0.0.1:0")), data, 1 << 20);
         NodeServer server = new NodeServer(
-                HostPort.parse(listen + ":0").socketAddress(),
+                new ServerSettings(own.socketAddress(), WireCompression.NONE, new MemoryPlan(0, 0, 0, 0, 64L << 20)),
                 loops,
-                NodeSecurity.none(),
-                WireCompression.NONE,
-                new MemoryPlan(0, 0, 0, 0, 64L << 20),
+                security,
                 List.of(),
-                List.of());
+                new CallObservers(List.of(), List.of(), _ -> List.of()));
         server.start();
         server.setServing(true);
-        try (PeerChannels peers = new PeerChannels(loops, WireCompression.NONE, NodeSecurity.none());
+        try (PeerChannels peers = new PeerChannels(loops, WireCompression.NONE, security);
                 Channels clients = new Channels()) {
             String address = called + ":" + server.port();
             assertThat(health(peers.to(NodeIdentity.UNKNOWN, address, Identification.BY_HEADERS)))

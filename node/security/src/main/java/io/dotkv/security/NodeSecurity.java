@@ -53,20 +53,6 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         table = new AccessTable(settings.health().level, settings.reflection().level);
     }
 
-    /** That of a node on loopback without settings. */
-    public static NodeSecurity none() {
-        return new NodeSecurity(new SecuritySettings(
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                SecuritySettings.Audience.ANYONE,
-                SecuritySettings.Audience.USERS,
-                Optional.empty(),
-                java.util.List.of(),
-                Optional.empty()));
-    }
-
     /**
      * Reads the files that the settings name.
      *
@@ -186,7 +172,7 @@ public final class NodeSecurity implements Guard, AutoCloseable {
                 level == AccessLevel.ANYONE ? RequestSize.SMALL_BYTES : maxBytes);
     }
 
-    /** The same builder of a channel to another node, with TLS if this one has certificates. */
+    @Override
     public NettyChannelBuilder secure(NettyChannelBuilder builder) {
         certificates.ifPresentOrElse(
                 own -> InternalNettyChannelBuilder.setProtocolNegotiatorFactory(

@@ -4,6 +4,7 @@ import io.dotkv.tls.NodeCertificates;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.InputStream;
 import java.util.Optional;
 
@@ -19,6 +20,9 @@ public interface Guard {
 
     /** The same request, unless parsing it would take too much memory. */
     InputStream bounded(MethodDescriptor<?, ?> method, InputStream request, int maxBytes);
+
+    /** The same builder of a channel to another node, with TLS if this one has certificates. */
+    NettyChannelBuilder secure(NettyChannelBuilder builder);
 
     /** The gRPC service for the policy. */
     BindableService service();

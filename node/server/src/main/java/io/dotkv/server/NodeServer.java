@@ -2,16 +2,9 @@ package io.dotkv.server;
 
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;
-import io.dotkv.proto.backup.v1.BackupServiceGrpc;
-import io.dotkv.proto.feed.v1.FeedServiceGrpc;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.strict.v1.LockServiceGrpc;
-import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.FileLimits;
-import io.dotkv.server.connection.PeerCalls;
-import io.dotkv.server.connection.ReflectingClients;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.dotkv.server.limits.IncomingRequests;
@@ -22,9 +15,6 @@ import io.dotkv.server.pause.ProcessPauses;
 import io.dotkv.server.pause.WatchedConnections;
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerStreamTracer;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -34,10 +24,8 @@ import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +40,7 @@ public final class NodeServer {
      * The largest message that is taken. Replicas that cannot reach each other may each fill a key to its limit, which
      * is 20 MiB at the most, so that the row of three replicas together fits.
      */
-    public static final int MAX_MESSAGE_BYTES = 64 << 20;
+    static final int MAX_MESSAGE_BYTES = 64 << 20;
 
     private static final int MAX_METADATA_BYTES = 16 << 10;
     private static final int STREAM_WINDOW_BYTES = 1 << 20;
@@ -65,12 +53,6 @@ public final class NodeServer {
     private static final int RESET_WINDOW_SECONDS = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
-    private static final Set<String> FOR_CLIENTS = Set.of(
-            ReplicationServiceGrpc.SERVICE_NAME,
-            StrictServiceGrpc.SERVICE_NAME,
-            LockServiceGrpc.SERVICE_NAME,
-            BackupServiceGrpc.SERVICE_NAME,
-            FeedServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager health = new HealthStatusManager();
     private final Connections connections;
@@ -84,20 +66,17 @@ public final class NodeServer {
     private volatile boolean serving;
 
     public NodeServer(
-            SocketAddress address,
+            ServerSettings settings,
             EventLoops loops,
-            Guard security,
-            WireCompression compression,
-            MemoryPlan memory,
-            List<BindableService> services,
-            List<ServerStreamTracer.Factory> tracers) {
+            Guard guard,
+            List<LayerService> services,
+            CallObservers observers) {
+        MemoryPlan memory = settings.memory();
         this.connections = new Connections(
-                Connections.bound(FileLimits.ofProcess(), memory), security.connectionsPerAddress(), System::nanoTime);
-        this.tls = security.certificates().map(own -> own::server);
-        this.names = services.stream()
-                .map(service -> service.bindService().getServiceDescriptor().getName())
-                .toList();
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
+                Connections.bound(FileLimits.ofProcess(), memory), guard.connectionsPerAddress(), System::nanoTime);
+        this.tls = guard.certificates().map(own -> own::server);
+        this.names = services.stream().map(LayerService::name).toList();
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .bossEventLoopGroup(loops.workers())
                 .workerEventLoopGroup(loops.workers())
                 .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers(), memory.anonymousBytes()))
@@ -113,25 +92,16 @@ public final class NodeServer {
                 .keepAliveTime(IDLE_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(new IncomingRequests(memory.incomingBytes()));
-        tracers.forEach(builder::addStreamTracerFactory);
-        compression.ofAnswers().forEach(builder::intercept);
-        ParsedRequests parsed = new ParsedRequests(memory.unsentAnswerBytes(), security);
-        ReflectingClients reflecting = new ReflectingClients();
+        observers.tracers().forEach(builder::addStreamTracerFactory);
+        CallChain chain = new CallChain(settings, guard, new HeldCalls(watched), observers);
         Stream.of(
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance(),
                         reflectionForOlderTools(),
-                        security.service())
-                .forEach(service -> builder.addService(
-                        parsed.of(security.guard(ServerInterceptors.intercept(service, reflecting)))));
-        HeldCalls held = new HeldCalls(watched);
-        for (BindableService service : services) {
-            ServerServiceDefinition definition = service.bindService();
-            boolean isForClients =
-                    FOR_CLIENTS.contains(definition.getServiceDescriptor().getName());
-            builder.addService(parsed.of(security.guard(ServerInterceptors.intercept(
-                    definition, isForClients ? List.of(reflecting, held) : List.of(new PeerCalls())))));
-        }
+                        guard.service())
+                .map(chain::of)
+                .forEach(builder::addService);
+        services.stream().map(chain::of).forEach(builder::addService);
         this.server = builder.build();
         names.forEach(name -> health.setStatus(name, ServingStatus.SERVING));
         setServing(false);
@@ -169,7 +139,7 @@ public final class NodeServer {
         serving = now;
         ServingStatus status = now ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
-        names.stream().filter(FOR_CLIENTS::contains).forEach(name -> health.setStatus(name, status));
+        names.stream().filter(CallChain.FOR_CLIENTS::contains).forEach(name -> health.setStatus(name, status));
     }
 
     /** Reports NOT_SERVING from now on, whatever is said later. */

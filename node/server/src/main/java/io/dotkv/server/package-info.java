@@ -1,4 +1,4 @@
-/** The network side of a node: its event loops and its gRPC server. */
+/** The network side of a node: its event loops, its gRPC server, and its channels to other processes. */
 @NullMarked
 package io.dotkv.server;
 

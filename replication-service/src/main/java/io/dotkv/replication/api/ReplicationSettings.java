@@ -11,7 +11,7 @@ public record ReplicationSettings(
         Requests requests, Calls calls, Timing timing, Pulls pulls, Moves moves, ScrubSettings scrub) {
     /** What a node uses that is told nothing else. */
     public static final ReplicationSettings DEFAULTS = new ReplicationSettings(
-            new Requests(10_000, 128 << 20, 16, 1 << 20, 256),
+            new Requests(10_000, 128 << 20, 16, 64 << 20, 1 << 20, 256),
             new Calls(20_000, 64 << 20),
             new Timing(
                     Duration.ofMillis(20).toNanos(),
@@ -31,18 +31,19 @@ public record ReplicationSettings(
      * @param max how many requests; more are shed. Each costs about a kilobyte beside its value
      * @param maxBytes how many bytes of keys and values they may hold together
      * @param maxScans how many scans
+     * @param maxScanBytes how many bytes the scans may hold together
      * @param pageBytes about how many bytes of keys and values a page of a scan has at most
      * @param maxRepairs how many read repairs are under way at once; more are dropped and counted
      */
-    public record Requests(int max, long maxBytes, int maxScans, long pageBytes, int maxRepairs) {
+    public record Requests(int max, long maxBytes, int maxScans, long maxScanBytes, long pageBytes, int maxRepairs) {
         public Requests {
-            if (max < 1 || maxBytes < 1 || maxScans < 1 || pageBytes < 1 || maxRepairs < 0) {
+            if (max < 1 || maxBytes < 1 || maxScans < 1 || maxScanBytes < 1 || pageBytes < 1 || maxRepairs < 0) {
                 throw new IllegalArgumentException("the limits of requests are 1 or more");
             }
         }
 
-        public Requests withMaxBytes(long bytes) {
-            return new Requests(max, bytes, maxScans, pageBytes, maxRepairs);
+        public Requests withMaxBytes(long bytes, long scanBytes) {
+            return new Requests(max, bytes, maxScans, scanBytes, pageBytes, maxRepairs);
         }
     }
 

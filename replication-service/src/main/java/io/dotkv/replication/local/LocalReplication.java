@@ -102,7 +102,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 settings,
                 () -> topology,
                 this::unconfirmed);
-        this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxBytes() / 2));
+        this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()));
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
         this.fallbacks = new FallbackProposer(cluster);

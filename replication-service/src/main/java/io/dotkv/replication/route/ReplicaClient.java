@@ -1,5 +1,6 @@
 package io.dotkv.replication.route;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -37,7 +38,7 @@ public final class ReplicaClient {
     private final boolean own;
     private final ReplicationSettings.Calls settings;
     private final AtomicInteger calls = new AtomicInteger();
-    private final AtomicLong bytes = new AtomicLong();
+    private final ByteBudget bytes;
     private final AtomicLong appliesBegun = new AtomicLong();
     private final AtomicLong appliesEnded = new AtomicLong();
     private final AtomicLong promptedNanos = new AtomicLong(Long.MIN_VALUE);
@@ -55,6 +56,7 @@ public final class ReplicaClient {
         this.storage = storage;
         this.own = own;
         this.settings = settings;
+        this.bytes = new ByteBudget(settings.maxBytes());
     }
 
     public NodeId node() {
@@ -253,18 +255,15 @@ public final class ReplicaClient {
     }
 
     private boolean enter(long size) {
-        int count = calls.incrementAndGet();
-        long total = bytes.addAndGet(size);
-        boolean isAlone = total == size;
-        if (count > settings.max() || (total > settings.maxBytes() && !isAlone)) {
-            leave(size);
+        if (calls.incrementAndGet() > settings.max() || !bytes.tryTake(size, 0)) {
+            calls.decrementAndGet();
             return false;
         }
         return true;
     }
 
     private void leave(long size) {
-        bytes.addAndGet(-size);
+        bytes.release(size);
         calls.decrementAndGet();
     }
 

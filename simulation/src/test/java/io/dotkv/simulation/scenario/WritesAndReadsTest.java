@@ -171,7 +171,8 @@ class WritesAndReadsTest extends ThreeNodes {
     @Test
     void moreRequestsThanTheLimitAreShedUndoneAndTheOthersAreAnswered() {
         ReplicationSettings usual = ReplicationSettings.DEFAULTS;
-        var few = new ReplicationSettings.Requests(200, usual.requests().maxBytes(), 4, 1 << 20, 64);
+        var few = new ReplicationSettings.Requests(
+                200, usual.requests().maxBytes(), 4, usual.requests().maxScanBytes(), 1 << 20, 64);
         try (var busy = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(usual.with(few)))) {
             List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
             for (int number = 0; number < 250; number++) {

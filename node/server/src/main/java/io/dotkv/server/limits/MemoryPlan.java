@@ -97,11 +97,6 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return Math.max(512, (leastHeapMib * 8 + 2) / 3);
     }
 
-    /** A share of the heap. */
-    public long ofHeap(int divisor) {
-        return heap / divisor;
-    }
-
     /** Of the heap: keys and values of the requests that the node coordinates. */
     public long requestBytes() {
         return heap / 5;

@@ -16,8 +16,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.telemetry.live.LogQueue;
 import io.dotkv.telemetry.otlp.OtelVariables;
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
@@ -28,13 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
 public final class NodeMetrics implements AutoCloseable {
-    private static final Pattern FOR_CLIENTS = Pattern.compile("dotkv[.](replication|strict|feed|backup)[.]");
     private final @Nullable MetricsExporters exporters;
     private @Nullable FailureMetrics failures;
     private final Metrics metrics;
@@ -74,21 +71,16 @@ public final class NodeMetrics implements AutoCloseable {
         return exporters == null ? List.of() : List.of(new CallMetrics(metrics));
     }
 
-    /** The same service, whose failures are counted if it is one for clients. */
-    public BindableService metered(BindableService service) {
-        if (exporters == null
-                || !FOR_CLIENTS
-                        .matcher(service.bindService().getServiceDescriptor().getName())
-                        .lookingAt()) {
-            return service;
+    /** What counts the failures of a service for clients, and the calls for locks; the outermost first. */
+    public List<ServerInterceptor> interceptorsOf(String service) {
+        if (exporters == null) {
+            return List.of();
         }
         FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
         failures = shared;
-        if (service.bindService().getServiceDescriptor().getName().equals(LockServiceGrpc.SERVICE_NAME)) {
-            LockMetrics locks = new LockMetrics(metrics);
-            return () -> ServerInterceptors.intercept(service, shared, locks);
-        }
-        return () -> ServerInterceptors.intercept(service, shared);
+        return service.equals(LockServiceGrpc.SERVICE_NAME)
+                ? List.of(new LockMetrics(metrics), shared)
+                : List.of(shared);
     }
 
     public Engine metered(Engine engine) {

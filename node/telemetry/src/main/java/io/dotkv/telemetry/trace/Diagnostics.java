@@ -8,7 +8,7 @@ import io.dotkv.telemetry.live.LogLevels;
 import io.dotkv.telemetry.otlp.OtelVariables;
 import io.grpc.BindableService;
 import io.grpc.Channel;
-import io.grpc.ServerInterceptors;
+import io.grpc.ServerInterceptor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Optional;
 import java.util.function.Function;
@@ -54,9 +54,9 @@ public final class Diagnostics implements AutoCloseable {
         return service;
     }
 
-    /** A service whose requests are observed. */
-    public BindableService observed(BindableService other) {
-        return () -> ServerInterceptors.intercept(other, interceptor);
+    /** Traces requests, and logs slow ones. */
+    public ServerInterceptor interceptor() {
+        return interceptor;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.dotkv.launcher.node;
+package io.dotkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,12 +7,6 @@ import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
-import io.dotkv.security.NodeSecurity;
-import io.dotkv.server.EventLoops;
-import io.dotkv.server.NodeServer;
-import io.dotkv.server.WireCompression;
-import io.dotkv.server.limits.MemoryPlan;
-import io.dotkv.wire.HostPort;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -32,14 +26,7 @@ class ReflectingClientsTest {
     @Test
     void onlyTheConnectionThatUsedReflectionGetsPartialAnswersUnasked() throws Exception {
         EventLoops loops = new EventLoops(1);
-        NodeServer server = new NodeServer(
-                HostPort.parse("127.0.0.1:0").socketAddress(),
-                loops,
-                NodeSecurity.none(),
-                WireCompression.NONE,
-                new MemoryPlan(0, 0, 0, 0, 64L << 20),
-                List.of(new Limits()),
-                List.of());
+        NodeServer server = OpenGuard.server(loops, WireCompression.NONE, new Limits());
         server.start();
         ManagedChannel reflecting = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()

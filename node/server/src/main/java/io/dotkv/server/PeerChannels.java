@@ -1,12 +1,8 @@
-package io.dotkv.launcher.node;
+package io.dotkv.server;
 
-import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.system.SystemClock;
-import io.dotkv.security.NodeSecurity;
-import io.dotkv.server.EventLoops;
-import io.dotkv.server.NodeServer;
-import io.dotkv.server.WireCompression;
+import io.dotkv.wire.HostPort;
 import io.dotkv.wire.identity.AddressedChannel;
 import io.dotkv.wire.identity.Identification;
 import io.dotkv.wire.identity.Mismatches;
@@ -39,12 +35,12 @@ public final class PeerChannels implements AutoCloseable {
     private final EventLoopGroup loops;
     private final Class<? extends Channel> channelType;
     private final WireCompression compression;
-    private final NodeSecurity security;
+    private final Guard guard;
 
     private record Target(NodeIdentity meant, String address, Identification identification) {}
 
-    public PeerChannels(EventLoops loops, WireCompression compression, NodeSecurity security) {
-        this.security = security;
+    public PeerChannels(EventLoops loops, WireCompression compression, Guard guard) {
+        this.guard = guard;
         this.compression = compression;
         this.loops = loops.workers();
         this.channelType = loops.channelType();
@@ -59,12 +55,12 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     /** To a layer of this node in another process. */
-    ManagedChannel toOwn(Supplier<NodeIdentity> self, String address, Identification identification) {
+    public ManagedChannel toOwn(Supplier<NodeIdentity> self, String address, Identification identification) {
         return new AddressedChannel(shared(address, ""), address, self, identification, mismatches);
     }
 
     /** Who has lately answered in the place of whom. */
-    List<Mismatches.Mismatch> mismatches() {
+    public List<Mismatches.Mismatch> mismatches() {
         return mismatches.current();
     }
 
@@ -79,9 +75,9 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     private ManagedChannel open(String address) {
-        Endpoint endpoint = Endpoint.parse(address);
+        HostPort endpoint = HostPort.parse(address.strip()).reachable();
         // Not forTarget: brackets of an IPv6 address are no part of a target's path.
-        return security.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
+        return guard.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .eventLoopGroup(loops)
                 .channelFactory(new ConnectTimeout().sockets(channelType), InetSocketAddress.class)
                 .directExecutor()

@@ -1,4 +1,4 @@
-package io.dotkv.launcher.node;
+package io.dotkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,12 +7,7 @@ import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
-import io.dotkv.security.NodeSecurity;
-import io.dotkv.server.EventLoops;
-import io.dotkv.server.NodeServer;
-import io.dotkv.server.WireCompression;
 import io.dotkv.server.connection.UnreadStreams;
-import io.dotkv.server.limits.MemoryPlan;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -36,14 +31,10 @@ class UnreadStreamsTest {
     private final List<Runnable> timers = new CopyOnWriteArrayList<>();
     private final List<String> ends = new CopyOnWriteArrayList<>();
     private final EventLoops loops = new EventLoops(1);
-    private final NodeServer server = new NodeServer(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+    private final NodeServer server = OpenGuard.server(
             loops,
-            NodeSecurity.none(),
             WireCompression.NONE,
-            new MemoryPlan(0, 0, 0, 0, 64L << 20),
-            List.of(() -> ServerInterceptors.intercept(new LargeAnswer(), new UnreadStreams(new HeldTimers()))),
-            List.of());
+            () -> ServerInterceptors.intercept(new LargeAnswer(), new UnreadStreams(new HeldTimers())));
     private final ManagedChannel channel;
     private final ClientCall<WatchRequest, WatchResponse> call;
 

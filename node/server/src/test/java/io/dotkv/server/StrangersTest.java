@@ -1,20 +1,14 @@
-package io.dotkv.launcher.node;
+package io.dotkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.security.NodeSecurity;
-import io.dotkv.server.EventLoops;
-import io.dotkv.server.NodeServer;
-import io.dotkv.server.WireCompression;
-import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,14 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class StrangersTest {
     private final EventLoops loops = new EventLoops(1);
-    private final NodeServer server = new NodeServer(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            loops,
-            NodeSecurity.none(),
-            WireCompression.NONE,
-            new MemoryPlan(0, 0, 0, 0, 64L << 20),
-            List.of(),
-            List.of());
+    private final NodeServer server = OpenGuard.server(loops, WireCompression.NONE);
 
     @BeforeEach
     void start() throws IOException {
@@ -83,7 +70,7 @@ class StrangersTest {
     }
 
     private void assertServesGrpc() throws Exception {
-        try (PeerChannels channels = new PeerChannels(loops, WireCompression.NONE, NodeSecurity.none())) {
+        try (PeerChannels channels = new PeerChannels(loops, WireCompression.NONE, new OpenGuard())) {
             ServingStatus status = HealthGrpc.newBlockingStub(
                             channels.to(NodeIdentity.UNKNOWN, "127.0.0.1:" + server.port(), Identification.BY_HEADERS))
                     .withDeadlineAfter(20, TimeUnit.SECONDS)

@@ -1,4 +1,4 @@
-package io.dotkv.launcher.node;
+package io.dotkv.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

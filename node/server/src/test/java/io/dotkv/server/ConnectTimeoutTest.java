@@ -1,4 +1,4 @@
-package io.dotkv.launcher.node;
+package io.dotkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

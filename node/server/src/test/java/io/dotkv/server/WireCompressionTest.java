@@ -3,13 +3,10 @@ package io.dotkv.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.launcher.node.PeerChannels;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.Value;
-import io.dotkv.security.NodeSecurity;
-import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -18,9 +15,6 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,16 +50,9 @@ class WireCompressionTest {
 
     private static Sizes call(WireCompression caller, WireCompression answerer) throws Exception {
         EventLoops loops = new EventLoops(1);
-        NodeServer server = new NodeServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                loops,
-                NodeSecurity.none(),
-                answerer,
-                new MemoryPlan(0, 0, 0, 0, 64L << 20),
-                List.of(new Echo()),
-                List.of());
+        NodeServer server = OpenGuard.server(loops, answerer, new Echo());
         server.start();
-        PeerChannels channels = new PeerChannels(loops, caller, NodeSecurity.none());
+        PeerChannels channels = new PeerChannels(loops, caller, new OpenGuard());
         Sizes sizes = new Sizes();
         try {
             Channel channel = ClientInterceptors.intercept(
