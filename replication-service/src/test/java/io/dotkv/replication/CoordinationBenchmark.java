@@ -11,7 +11,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -26,7 +25,6 @@ import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.WriteResult;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.route.UnreachableStorage;
-import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -34,11 +32,11 @@ import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.api.StorageCall;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -142,13 +140,18 @@ final class CoordinationBenchmark {
         }
 
         @Override
-        public CompletionStage<Outcome<AssignmentAck>> assume(Assignment assignment) {
-            return done(new AssignmentAck(1, Optional.of(ACTOR), 1, 0, "", List.of(), List.of()));
+        public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+            return switch (call) {
+                case Requests.Assume it -> it.answeredBy(assume());
+                case Requests.Read it -> it.answeredBy(done(new Row(ROW.leaves(), ROW.context())));
+                case Requests.Apply it -> it.answeredBy(done(1L));
+                case Requests.Clocks it -> it.answeredBy(clocks());
+                default -> super.call(call);
+            };
         }
 
-        @Override
-        public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-            return done(new Row(ROW.leaves(), ROW.context()));
+        private CompletionStage<Outcome<AssignmentAck>> assume() {
+            return done(new AssignmentAck(1, Optional.of(ACTOR), 1, 0, "", List.of(), List.of()));
         }
 
         @Override
@@ -163,13 +166,7 @@ final class CoordinationBenchmark {
             listener.ended(Outcome.done(1L));
         }
 
-        @Override
-        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-            return done(1L);
-        }
-
-        @Override
-        public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
+        private CompletionStage<Outcome<List<PartitionClock>>> clocks() {
             return done(List.of());
         }
 

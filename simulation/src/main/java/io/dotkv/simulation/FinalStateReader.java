@@ -76,12 +76,14 @@ final class FinalStateReader {
             this.node = node.id();
             Storage storage = node.storage();
             long deadlineNanos = node.clock().monotonicNanos() + PATIENCE_NANOS;
-            if (storage.clocks(Set.of()).toCompletableFuture().getNow(Outcome.unknown(""))
+            if (storage.call(new Requests.Clocks(Set.of()))
+                            .toCompletableFuture()
+                            .getNow(Outcome.unknown(""))
                     instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
                 clocks.forEach(clock -> {
                     Requests.Scan scan = new Requests.Scan(
                             0, Bytes.EMPTY, Bytes.EMPTY, ALL_ROWS, Set.of(clock.partition()), deadlineNanos);
-                    replicas.add(storage.scan(scan)
+                    replicas.add(storage.call(scan)
                             .thenApply(outcome -> state(clock, outcome))
                             .toCompletableFuture());
                     if (withDigests && clock.voting()) {
@@ -102,7 +104,7 @@ final class FinalStateReader {
                     ALL_ROWS,
                     Long.MAX_VALUE,
                     deadlineNanos);
-            return storage.digest(request)
+            return storage.call(request)
                     .thenApply(outcome -> outcome instanceof Outcome.Done<Digests>(Digests done)
                             ? Optional.of(new ReplicaDigests(node, clock.partition(), done))
                             : Optional.empty());

@@ -9,10 +9,8 @@ import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.api.Assignment;
-import io.dotkv.storage.api.AssignmentAck;
-import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -127,22 +125,20 @@ final class AgreementFaults {
             public Storage storage(NodeId node, Storage storage) {
                 return !node.name().equals("n2")
                         ? storage
-                        : new ForwardingStorage(storage) {
-                            @Override
-                            public CompletionStage<Outcome<AssignmentAck>> assume(Assignment mandate) {
-                                return super.assume(new Assignment(
-                                        mandate.clusterId(),
-                                        mandate.node(),
-                                        1,
-                                        mandate.boot(),
-                                        mandate.formerLife(),
-                                        mandate.placement(),
-                                        mandate.partitions(),
-                                        mandate.held(),
-                                        mandate.handedOver(),
-                                        Retirements.NONE));
-                            }
-                        };
+                        : new TamperedStorage(storage).on(Requests.Assume.class, request -> {
+                            Assignment mandate = request.assignment();
+                            return storage.call(new Requests.Assume(new Assignment(
+                                    mandate.clusterId(),
+                                    mandate.node(),
+                                    1,
+                                    mandate.boot(),
+                                    mandate.formerLife(),
+                                    mandate.placement(),
+                                    mandate.partitions(),
+                                    mandate.held(),
+                                    mandate.handedOver(),
+                                    Retirements.NONE)));
+                        });
             }
         };
     }

@@ -14,12 +14,9 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.api.Assignment;
-import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -36,7 +33,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -83,39 +79,35 @@ public final class MoveFaults {
         return new OfCalls() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage storage) {
-                return new ForwardingStorage(storage) {
-                    @Override
-                    public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                        return isOnlyIn(
-                                        leaving,
-                                        node,
-                                        request.placement(),
-                                        request.delta().key())
-                                ? CompletableFuture.completedFuture(Outcome.done(request.placement()))
-                                : super.apply(request);
-                    }
-                };
+                return new TamperedStorage(storage)
+                        .on(
+                                Requests.Apply.class,
+                                request -> isOnlyIn(
+                                                leaving,
+                                                node,
+                                                request.placement(),
+                                                request.delta().key())
+                                        ? CompletableFuture.completedFuture(Outcome.done(request.placement()))
+                                        : storage.call(request));
             }
         };
     }
 
     private static Storage assigned(Storage storage, UnaryOperator<HeldPartition> change) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<AssignmentAck>> assume(Assignment told) {
-                return super.assume(new Assignment(
-                        told.clusterId(),
-                        told.node(),
-                        told.nodeNumber(),
-                        told.boot(),
-                        told.formerLife(),
-                        told.placement(),
-                        told.partitions(),
-                        told.held().stream().map(change).toList(),
-                        told.handedOver(),
-                        told.retirements()));
-            }
-        };
+        return new TamperedStorage(storage).on(Requests.Assume.class, request -> {
+            Assignment told = request.assignment();
+            return storage.call(new Requests.Assume(new Assignment(
+                    told.clusterId(),
+                    told.node(),
+                    told.nodeNumber(),
+                    told.boot(),
+                    told.formerLife(),
+                    told.placement(),
+                    told.partitions(),
+                    told.held().stream().map(change).toList(),
+                    told.handedOver(),
+                    told.retirements())));
+        });
     }
 
     /** A new replica votes when it has pulled from so many others. */
@@ -143,48 +135,44 @@ public final class MoveFaults {
 
     /** A donor counts although it may still accept writes under the placement before. */
     static Storage donorsAreNotFenced(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-                return super.absorb(
-                        message instanceof PullMessage.End end
-                                ? new PullMessage.End(
-                                        end.partition(),
-                                        end.answer(),
-                                        end.batches(),
-                                        end.full(),
-                                        end.clock(),
-                                        end.voting(),
-                                        end.node(),
-                                        end.asker(),
-                                        Long.MAX_VALUE)
-                                : message);
-            }
-        };
+        return new TamperedStorage(storage).on(Requests.Absorb.class, request -> {
+            PullMessage message = request.message();
+            return storage.call(new Requests.Absorb(
+                    message instanceof PullMessage.End end
+                            ? new PullMessage.End(
+                                    end.partition(),
+                                    end.answer(),
+                                    end.batches(),
+                                    end.full(),
+                                    end.clock(),
+                                    end.voting(),
+                                    end.node(),
+                                    end.asker(),
+                                    Long.MAX_VALUE)
+                            : message));
+        });
     }
 
     private static Storage reportingPlacement(Storage storage, long placement) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
-                return super.clocks(partitions)
-                        .thenApply(outcome ->
-                                outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
-                                        ? Outcome.done(clocks.stream()
-                                                .map(clock -> new PartitionClock(
-                                                        clock.partition(),
-                                                        clock.clock(),
-                                                        clock.replica(),
-                                                        clock.voting(),
-                                                        clock.promises(),
-                                                        clock.unnamed(),
-                                                        placement,
-                                                        clock.resume(),
-                                                        clock.fence()))
-                                                .toList())
-                                        : outcome);
-            }
-        };
+        return new TamperedStorage(storage).on(Requests.Clocks.class, request -> {
+            Set<PartitionId> partitions = request.partitions();
+            return storage.call(new Requests.Clocks(partitions))
+                    .thenApply(outcome ->
+                            outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
+                                    ? Outcome.done(clocks.stream()
+                                            .map(clock -> new PartitionClock(
+                                                    clock.partition(),
+                                                    clock.clock(),
+                                                    clock.replica(),
+                                                    clock.voting(),
+                                                    clock.promises(),
+                                                    clock.unnamed(),
+                                                    placement,
+                                                    clock.resume(),
+                                                    clock.fence()))
+                                            .toList())
+                                    : outcome);
+        });
     }
 
     /** A move ends although the previous replicas may still answer reads. */
@@ -194,11 +182,7 @@ public final class MoveFaults {
 
     /** Replicas serve requests of any placement. */
     static Storage acceptsStalePlacements(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-                return super.read(new Requests.Read(Long.MAX_VALUE, request.key(), request.deadlineNanos()));
-            }
+        return new TamperedStorage(storage) {
 
             @Override
             public void mutate(Requests.Mutate request, MutationListener listener) {
@@ -211,33 +195,32 @@ public final class MoveFaults {
                                 request.deadlineNanos()),
                         listener);
             }
-
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                return super.apply(new Requests.Apply(
-                        Long.MAX_VALUE, request.delta(), request.requestId(), request.deadlineNanos()));
-            }
-        };
+        }.on(
+                        Requests.Read.class,
+                        request ->
+                                storage.call(new Requests.Read(Long.MAX_VALUE, request.key(), request.deadlineNanos())))
+                .on(
+                        Requests.Apply.class,
+                        request -> storage.call(new Requests.Apply(
+                                Long.MAX_VALUE, request.delta(), request.requestId(), request.deadlineNanos())));
     }
 
     /** A copy leaves out the first row of each partition, and says that it is complete. */
     static Storage copiesMissRows(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-                return super.absorb(
-                        message instanceof PullMessage.Rows rows
-                                        && rows.whole()
-                                                .filter(range -> range.after().isEmpty())
-                                                .isPresent()
-                                ? new PullMessage.Rows(
-                                        rows.partition(),
-                                        rows.answer(),
-                                        rows.deltas().stream().skip(1).toList(),
-                                        rows.whole())
-                                : message);
-            }
-        };
+        return new TamperedStorage(storage).on(Requests.Absorb.class, request -> {
+            PullMessage message = request.message();
+            return storage.call(new Requests.Absorb(
+                    message instanceof PullMessage.Rows rows
+                                    && rows.whole()
+                                            .filter(range -> range.after().isEmpty())
+                                            .isPresent()
+                            ? new PullMessage.Rows(
+                                    rows.partition(),
+                                    rows.answer(),
+                                    rows.deltas().stream().skip(1).toList(),
+                                    rows.whole())
+                            : message));
+        });
     }
 
     /** A previous replica deletes its data without handing over what it alone has. */
@@ -245,53 +228,33 @@ public final class MoveFaults {
         return new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage storage) {
-                return new ForwardingStorage(storage) {
-                    @Override
-                    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-                        return caller.equals(node)
-                                ? super.absorb(message)
-                                : CompletableFuture.completedFuture(Outcome.done(0));
-                    }
-                };
+                return new TamperedStorage(storage).on(Requests.Absorb.class, request -> {
+                    PullMessage message = request.message();
+                    return caller.equals(node)
+                            ? storage.call(new Requests.Absorb(message))
+                            : CompletableFuture.completedFuture(Outcome.done(0));
+                });
             }
         };
     }
 
     /** A fallback confirms hints that it does not keep. */
     public static FaultHooks hintsAreForgotten() {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
-                return CompletableFuture.completedFuture(Outcome.done(0L));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage)
+                .on(Requests.KeepHint.class, request -> CompletableFuture.completedFuture(Outcome.done(0L))));
     }
 
     /** A storage that gets a partition back issues its events there from the first one. */
     static Storage countsFromTheBeginning(Storage storage) {
-        return new ForwardingStorage(storage) {
-            private final Map<PartitionId, Long> issued = new TreeMap<>();
-            private final Map<PartitionId, Long> before = new TreeMap<>();
-            private Set<PartitionId> held = Set.of();
-            private int partitions = 1;
-
-            @Override
-            public CompletionStage<Outcome<AssignmentAck>> assume(Assignment mandate) {
-                Set<PartitionId> now = new HashSet<>();
-                mandate.held().forEach(partition -> now.add(partition.partition()));
-                issued.forEach((partition, counter) -> {
-                    if (now.contains(partition) && !held.contains(partition)) {
-                        before.put(partition, counter);
-                    }
-                });
-                held = now;
-                partitions = mandate.partitions();
-                return super.assume(mandate);
-            }
+        Map<PartitionId, Long> issued = new TreeMap<>();
+        Map<PartitionId, Long> before = new TreeMap<>();
+        Set<PartitionId> held = new HashSet<>();
+        int[] partitions = {1};
+        return new TamperedStorage(storage) {
 
             @Override
             public void mutate(Requests.Mutate request, MutationListener listener) {
-                PartitionId partition = new Partitioning(partitions).partitionOf(request.key());
+                PartitionId partition = new Partitioning(partitions[0]).partitionOf(request.key());
                 super.mutate(request, new MutationListener() {
                     @Override
                     public void assigned(StampedWrite assignment) {
@@ -311,7 +274,20 @@ public final class MoveFaults {
                     }
                 });
             }
-        };
+        }.on(Requests.Assume.class, request -> {
+            Assignment mandate = request.assignment();
+            Set<PartitionId> now = new HashSet<>();
+            mandate.held().forEach(partition -> now.add(partition.partition()));
+            issued.forEach((partition, counter) -> {
+                if (now.contains(partition) && !held.contains(partition)) {
+                    before.put(partition, counter);
+                }
+            });
+            held.clear();
+            held.addAll(now);
+            partitions[0] = mandate.partitions();
+            return storage.call(new Requests.Assume(mandate));
+        });
     }
 
     private static StampedWrite earlier(StampedWrite assignment, long offset) {

@@ -93,7 +93,7 @@ public final class ScriptedNode {
     public Row row(String key) {
         Bytes prefix = Key.of(key).bytes();
         Outcome<RowPage> outcome = cluster.await(machine.storage()
-                .scan(new Requests.Scan(
+                .call(new Requests.Scan(
                         0,
                         Bytes.EMPTY,
                         prefix,
@@ -164,7 +164,7 @@ public final class ScriptedNode {
     /** The rows that its storage has under a prefix, also a reserved one. */
     public List<RowPage.KeyedRow> rows(Bytes prefix) {
         Outcome<RowPage> outcome = cluster.await(machine.storage()
-                .scan(new Requests.Scan(0, Bytes.EMPTY, prefix, Integer.MAX_VALUE, Set.of(), deadlineNanos())));
+                .call(new Requests.Scan(0, Bytes.EMPTY, prefix, Integer.MAX_VALUE, Set.of(), deadlineNanos())));
         return ((Outcome.Done<RowPage>) outcome).value().rows();
     }
 

@@ -11,7 +11,6 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
-import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -22,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** What can be planted in a storage. */
@@ -110,26 +109,21 @@ final class StorageFaults {
 
     /** A delete that comes from another replica takes its dot, and nothing is deleted. */
     static Storage forgetsWhatADeleteCovers(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                Delta delta = request.delta();
-                return real.apply(
-                        delta.leaves().isEmpty()
-                                ? new Requests.Apply(
-                                        request.placement(),
-                                        new Delta(delta.key(), List.of(), DotSet.of(delta.events()), delta.events()),
-                                        request.requestId(),
-                                        request.deadlineNanos())
-                                : request);
-            }
-
-            // A scrub would find what still shows, and keep it as a new event.
-            @Override
-            public CompletionStage<Outcome<Digests>> digest(Requests.Digest request) {
-                return CompletableFuture.completedFuture(Outcome.unknown("no digests"));
-            }
-        };
+        return new TamperedStorage(storage)
+                .on(Requests.Apply.class, request -> {
+                    Delta delta = request.delta();
+                    return storage.call(
+                            delta.leaves().isEmpty()
+                                    ? new Requests.Apply(
+                                            request.placement(),
+                                            new Delta(
+                                                    delta.key(), List.of(), DotSet.of(delta.events()), delta.events()),
+                                            request.requestId(),
+                                            request.deadlineNanos())
+                                    : request);
+                })
+                // A scrub would find what still shows, and keep it as a new event.
+                .on(Requests.Digest.class, request -> CompletableFuture.completedFuture(Outcome.unknown("no digests")));
     }
 
     /** A replica takes each try for another write, and so makes an event of it. */
@@ -154,108 +148,85 @@ final class StorageFaults {
 
     /** Events of others come without their names: so nobody notices that several are of one write. */
     static Storage losesNames(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                return real.apply(
-                        new Requests.Apply(request.placement(), request.delta(), "", request.deadlineNanos()));
-            }
-
-            @Override
-            public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-                return real.absorb(
-                        message instanceof PullMessage.Rows rows
-                                ? new PullMessage.Rows(
-                                        rows.partition(), rows.answer(), rows.deltas(), rows.whole(), rows.base())
-                                : message);
-            }
-        };
+        return new TamperedStorage(storage)
+                .on(
+                        Requests.Apply.class,
+                        request -> storage.call(
+                                new Requests.Apply(request.placement(), request.delta(), "", request.deadlineNanos())))
+                .on(Requests.Absorb.class, request -> {
+                    PullMessage message = request.message();
+                    return storage.call(new Requests.Absorb(
+                            message instanceof PullMessage.Rows rows
+                                    ? new PullMessage.Rows(
+                                            rows.partition(), rows.answer(), rows.deltas(), rows.whole(), rows.base())
+                                    : message));
+                });
     }
 
     /** A replica says that it has taken what others bring, and has not. */
     static Storage dropsWhatItIsBrought(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                return CompletableFuture.completedFuture(Outcome.done(request.placement()));
-            }
-
-            @Override
-            public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-                return CompletableFuture.completedFuture(Outcome.done(0));
-            }
-        };
+        return new TamperedStorage(storage)
+                .on(
+                        Requests.Apply.class,
+                        request -> CompletableFuture.completedFuture(Outcome.done(request.placement())))
+                .on(Requests.Absorb.class, _ -> CompletableFuture.completedFuture(Outcome.done(0)));
     }
 
     /** A replica takes the dots of what others bring, and every third value not. */
     static Storage takesDotsWithoutValues(Storage storage) {
-        return new ForwardingStorage(storage) {
-            private int count;
-
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                Delta delta = request.delta();
-                count++;
-                return real.apply(
-                        count % 3 != 0
-                                ? request
-                                : new Requests.Apply(
-                                        request.placement(),
-                                        new Delta(delta.key(), List.of(), delta.context(), delta.events()),
-                                        request.requestId(),
-                                        request.deadlineNanos()));
-            }
-        };
+        AtomicInteger count = new AtomicInteger();
+        return new TamperedStorage(storage).on(Requests.Apply.class, request -> {
+            Delta delta = request.delta();
+            return storage.call(
+                    count.incrementAndGet() % 3 != 0
+                            ? request
+                            : new Requests.Apply(
+                                    request.placement(),
+                                    new Delta(delta.key(), List.of(), delta.context(), delta.events()),
+                                    request.requestId(),
+                                    request.deadlineNanos()));
+        });
     }
 
     /** Rows are read without what they say of values that are gone. */
     static Storage readsWithoutContext(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-                return real.read(request)
-                        .thenApply(outcome -> outcome instanceof Outcome.Done<Row>(Row row)
-                                ? Outcome.done(new Row(row.leaves(), row.dots()))
-                                : outcome);
-            }
-        };
+        return new TamperedStorage(storage)
+                .on(
+                        Requests.Read.class,
+                        request -> storage.call(request)
+                                .thenApply(outcome -> outcome instanceof Outcome.Done<Row>(Row row)
+                                        ? Outcome.done(new Row(row.leaves(), row.dots()))
+                                        : outcome));
     }
 
     /** Every other read is answered by the row as it was when it was first read. */
     static Storage answersStaleRows(Storage storage) {
-        return new ForwardingStorage(storage) {
-            private final Map<Key, Row> first = new TreeMap<>();
-            private int count;
-
-            @Override
-            public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-                return real.read(request).thenApply(outcome -> {
-                    if (!(outcome instanceof Outcome.Done<Row>(Row row))) {
-                        return outcome;
-                    }
-                    Row stale = first.computeIfAbsent(request.key(), any -> row);
-                    count++;
-                    return count % 2 == 0 ? Outcome.done(stale) : outcome;
-                });
-            }
-        };
+        Map<Key, Row> first = new TreeMap<>();
+        AtomicInteger count = new AtomicInteger();
+        return new TamperedStorage(storage).on(Requests.Read.class, request -> {
+            return storage.call(request).thenApply(outcome -> {
+                if (!(outcome instanceof Outcome.Done<Row>(Row row))) {
+                    return outcome;
+                }
+                Row stale = first.computeIfAbsent(request.key(), any -> row);
+                return count.incrementAndGet() % 2 == 0 ? Outcome.done(stale) : outcome;
+            });
+        });
     }
 
     /** A value that is read has been changed on the way. */
     static Storage altersValues(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-                return real.read(request)
-                        .thenApply(outcome -> outcome instanceof Outcome.Done<Row>(Row row)
-                                ? Outcome.done(new Row(
-                                        row.leaves().stream()
-                                                .map(StorageFaults::altered)
-                                                .toList(),
-                                        row.context()))
-                                : outcome);
-            }
-        };
+        return new TamperedStorage(storage)
+                .on(
+                        Requests.Read.class,
+                        request -> storage.call(request)
+                                .thenApply(outcome -> outcome instanceof Outcome.Done<Row>(Row row)
+                                        ? Outcome.done(new Row(
+                                                row.leaves().stream()
+                                                        .map(StorageFaults::altered)
+                                                        .toList(),
+                                                row.context()))
+                                        : outcome));
     }
 
     private static Leaf altered(Leaf leaf) {

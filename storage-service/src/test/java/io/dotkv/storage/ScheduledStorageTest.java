@@ -59,7 +59,7 @@ class ScheduledStorageTest {
 
     private LocalStorage storage(SimulatedTime.SimulatedProcess on, int boot) {
         LocalStorage made = open(on);
-        var _ = made.assume(StorageRig.ofOnePartition(boot, 0));
+        var _ = made.call(new Requests.Assume(StorageRig.ofOnePartition(boot, 0)));
         return made;
     }
 
@@ -118,16 +118,18 @@ class ScheduledStorageTest {
     }
 
     private int shown(LocalStorage by) {
-        return StorageRig.done(by.read(new Requests.Read(1, KEY, time.monotonicNanos() + MILLI)))
+        return StorageRig.done(by.call(new Requests.Read(1, KEY, time.monotonicNanos() + MILLI)))
                 .leaves()
                 .size();
     }
 
     @Test
     void aMandateIsTakenWhenTheDiskHasBeenRead() {
-        assertThat(storage.clocks(Set.of())).isCompletedWithValueMatching(Outcome.Refused.class::isInstance);
+        assertThat(storage.call(new Requests.Clocks(Set.of())))
+                .isCompletedWithValueMatching(Outcome.Refused.class::isInstance);
         time.runFor(3 * MILLI);
-        assertThat(storage.clocks(Set.of())).isCompletedWithValueMatching(Outcome.Done.class::isInstance);
+        assertThat(storage.call(new Requests.Clocks(Set.of())))
+                .isCompletedWithValueMatching(Outcome.Done.class::isInstance);
     }
 
     @Test
@@ -217,7 +219,7 @@ class ScheduledStorageTest {
         time.runFor(MILLI);
         StorageRig.Told queued = put("two");
         CompletableFuture<Outcome<StorageDescription>> described =
-                storage.describe().toCompletableFuture();
+                storage.call(new Requests.Describe()).toCompletableFuture();
         storage.close();
         assertThat(written.ended).isCompletedWithValue(Outcome.done(1L));
         assertThat(queued.ended).isCompletedWithValue(Outcome.done(1L));
@@ -229,8 +231,9 @@ class ScheduledStorageTest {
     }
 
     private Outcome<AssignmentAck> assume(LocalStorage taking, int boot) {
-        CompletableFuture<Outcome<AssignmentAck>> answer =
-                taking.assume(StorageRig.ofOnePartition(boot, 0)).toCompletableFuture();
+        CompletableFuture<Outcome<AssignmentAck>> answer = taking.call(
+                        new Requests.Assume(StorageRig.ofOnePartition(boot, 0)))
+                .toCompletableFuture();
         time.runUntil(answer::isDone, 1000 * MILLI);
         return answer.join();
     }

@@ -78,7 +78,7 @@ class StorageDamageTest {
     }
 
     private static StorageDescription.Health health(StorageRig rig) {
-        return done(rig.storage().describe()).health();
+        return done(rig.storage().call(new Requests.Describe())).health();
     }
 
     @Test
@@ -88,32 +88,32 @@ class StorageDamageTest {
         ann.flipBitIn(Arrays.copyOfRange(value, 25_000, 25_100));
         ann.start();
         assertThat(health(ann)).isEqualTo(StorageDescription.Health.GOOD);
-        assertRefused(ann.storage().read(reading(cart)), Refusal.Reason.DAMAGED);
-        assertThat(done(ann.storage().damaged())).containsExactly(Key.of(cart));
+        assertRefused(ann.storage().call(reading(cart)), Refusal.Reason.DAMAGED);
+        assertThat(done(ann.storage().call(new Requests.Damaged()))).containsExactly(Key.of(cart));
         assertThat(health(ann)).isEqualTo(new StorageDescription.Health(1, 1, 0, true, ""));
         Row others = ben.row(cart).join(cyd.row(cart));
         Requests.Mend mend = new Requests.Mend(1, Key.of(cart), others, false, soon());
-        assertThat(done(ann.storage().mend(mend))).isEqualTo(RowRepair.REPLACED);
+        assertThat(done(ann.storage().call(mend))).isEqualTo(RowRepair.REPLACED);
         assertThat(ann.row(cart).leaves()).isEqualTo(others.leaves());
-        assertThat(done(ann.storage().damaged())).isEmpty();
+        assertThat(done(ann.storage().call(new Requests.Damaged()))).isEmpty();
         assertThat(health(ann)).isEqualTo(new StorageDescription.Health(0, 1, 1, true, ""));
-        assertThat(done(ann.storage().mend(mend))).isEqualTo(RowRepair.READABLE);
+        assertThat(done(ann.storage().call(mend))).isEqualTo(RowRepair.READABLE);
     }
 
     @Test
     void aPartitionWithADamagedBlockIsLeftOutOfTheRebuiltFilesAndTheOthersGoOnAsTheyWere() throws IOException {
         String cart = keyIn(2);
         byte[] value = fill(cart);
-        List<PartitionClock> before = done(ben.storage().clocks(Set.of()));
+        List<PartitionClock> before = done(ben.storage().call(new Requests.Clocks(Set.of())));
         ann.flipBitIn(Arrays.copyOfRange(value, 25_000, 25_100));
         ann.start();
         Requests.Digest digest =
                 new Requests.Digest(1, new PartitionId(2), DotSet.EMPTY, Bytes.EMPTY, List.of(), 1000, soon());
-        assertRefused(ann.storage().digest(digest), Refusal.Reason.DAMAGED);
+        assertRefused(ann.storage().call(digest), Refusal.Reason.DAMAGED);
         AssignmentAck assumed = ann.accepted().restart();
         assertThat(assumed.notVoting()).containsExactly(new PartitionId(2));
-        assertRefused(ann.storage().read(reading(cart)), Refusal.Reason.NOT_VOTING);
-        for (PartitionClock clock : done(ann.storage().clocks(Set.of()))) {
+        assertRefused(ann.storage().call(reading(cart)), Refusal.Reason.NOT_VOTING);
+        for (PartitionClock clock : done(ann.storage().call(new Requests.Clocks(Set.of())))) {
             boolean isLeftOut = clock.partition().number() == 2;
             assertThat(clock.voting()).isEqualTo(!isLeftOut);
             assertThat(clock.clock()).isEqualTo(isLeftOut ? DotSet.EMPTY : clockOf(before, clock.partition()));

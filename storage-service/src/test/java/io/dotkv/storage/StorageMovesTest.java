@@ -76,19 +76,24 @@ class StorageMovesTest {
 
     private static void pull(StorageRig asking, StorageRig from, long placement) {
         Requests.Pull pull =
-                new Requests.Pull(placement, asking.node, done(asking.storage().clocks(Set.of())));
-        done(from.storage().pull(pull, message -> asking.storage().absorb(message)));
+                new Requests.Pull(placement, asking.node, done(asking.storage().call(new Requests.Clocks(Set.of()))));
+        done(from.storage().pull(pull, message -> asking.storage().call(new Requests.Absorb(message))));
     }
 
     private static boolean votes(StorageRig storage) {
-        return done(storage.storage().clocks(Set.of(MOVED))).getFirst().voting();
+        return done(storage.storage().call(new Requests.Clocks(Set.of(MOVED))))
+                .getFirst()
+                .voting();
     }
 
     /** The replica takes the number of its placement with its next batch. */
     private static void untilItKnows(StorageRig storage, long placement) {
         Until.isTrue(
                 "it knows the placement",
-                () -> done(storage.storage().clocks(Set.of(MOVED))).getFirst().placement() == placement);
+                () -> done(storage.storage().call(new Requests.Clocks(Set.of(MOVED))))
+                                .getFirst()
+                                .placement()
+                        == placement);
     }
 
     private static void untilDeleted(StorageRig storage, ReleasedPartition partition) {
@@ -100,7 +105,7 @@ class StorageMovesTest {
         ann.put(KEY, "v");
         ReleasedPartition released = new ReleasedPartition(MOVED, 1);
         assertThat(ann.holding(2, OTHER).assume().released()).containsExactly(released);
-        assertThat(refusal(ann.storage().read(reading(KEY, 1)))).satisfies(refusal -> {
+        assertThat(refusal(ann.storage().call(reading(KEY, 1)))).satisfies(refusal -> {
             assertThat(refusal.reason()).isEqualTo(Reason.NOT_A_REPLICA);
             assertThat(refusal.placement())
                     .as("so that the caller looks for a newer layout")
@@ -110,7 +115,7 @@ class StorageMovesTest {
         ben.holding(2, held(0, 2, false, 2, 3), OTHER).assume();
         Until.isTrue("ben can pull from it", () -> {
             pull(ben, ann, 2);
-            return done(ben.storage().read(reading(KEY, 2))).leaves().size() == 1;
+            return done(ben.storage().call(reading(KEY, 2))).leaves().size() == 1;
         });
         untilDeleted(ann, released);
     }
@@ -133,7 +138,7 @@ class StorageMovesTest {
         cyd.start();
         ann.put(KEY, "v");
         dan.holding(2, held(0, 2, true, 1, 2)).start();
-        assertRefused(dan.storage().read(reading(KEY, 2)), Reason.NOT_VOTING, "still catching up");
+        assertRefused(dan.storage().call(reading(KEY, 2)), Reason.NOT_VOTING, "still catching up");
         for (StorageRig storage : List.of(ann, ben, cyd)) {
             pull(dan, storage, 2);
         }
@@ -147,7 +152,7 @@ class StorageMovesTest {
         assertThat(votes(dan)).as("cyd is no donor").isFalse();
         pull(dan, ben, 2);
         assertThat(votes(dan)).isTrue();
-        assertThat(done(dan.storage().read(reading(KEY, 2))).leaves()).hasSize(1);
+        assertThat(done(dan.storage().call(reading(KEY, 2))).leaves()).hasSize(1);
     }
 
     @Test
@@ -159,7 +164,10 @@ class StorageMovesTest {
         pull(dan, ann, 2);
         dan.restart();
         assertThat(votes(dan)).isFalse();
-        assertThat(done(dan.storage().clocks(Set.of(MOVED))).getFirst().clock().isEmpty())
+        assertThat(done(dan.storage().call(new Requests.Clocks(Set.of(MOVED))))
+                        .getFirst()
+                        .clock()
+                        .isEmpty())
                 .isFalse();
     }
 
@@ -175,8 +183,12 @@ class StorageMovesTest {
         untilDeleted(ann, new ReleasedPartition(MOVED, 1));
         Until.isTrue(
                 "it has the partition",
-                () -> !done(ann.storage().clocks(Set.of(MOVED))).isEmpty());
-        assertThat(done(ann.storage().clocks(Set.of(MOVED))).getFirst().clock().isEmpty())
+                () -> !done(ann.storage().call(new Requests.Clocks(Set.of(MOVED))))
+                        .isEmpty());
+        assertThat(done(ann.storage().call(new Requests.Clocks(Set.of(MOVED))))
+                        .getFirst()
+                        .clock()
+                        .isEmpty())
                 .isTrue();
         cyd.start();
         for (StorageRig donor : List.of(ben, cyd)) {
@@ -192,13 +204,13 @@ class StorageMovesTest {
     void requestsOfAnOlderPlacementAreRefusedForThePartitionThatHasMovedAlone() {
         ann.holding(2, held(0, 2, false, 1, 2, 3), OTHER).assume();
         untilItKnows(ann, 2);
-        assertThat(refusal(ann.storage().read(reading(KEY, 1)))).satisfies(refusal -> {
+        assertThat(refusal(ann.storage().call(reading(KEY, 1)))).satisfies(refusal -> {
             assertThat(refusal.reason()).isEqualTo(Reason.STALE_PLACEMENT);
             assertThat(refusal.placement()).isEqualTo(2);
         });
         assertThat(ann.refusal(putting("w", 1)).reason()).isEqualTo(Reason.STALE_PLACEMENT);
-        done(ann.storage().read(reading(KEY, 2)));
-        done(ann.storage().read(reading(keyIn(1), 1)));
+        done(ann.storage().call(reading(KEY, 2)));
+        done(ann.storage().call(reading(keyIn(1), 1)));
     }
 
     @Test
@@ -206,7 +218,7 @@ class StorageMovesTest {
         ann.holding(2, held(0, 2, false, 1, 2, 3), OTHER).assume();
         untilItKnows(ann, 2);
         ann.holding(1, held(0, 1, false, 1, 2, 3), OTHER).restart();
-        assertRefused(ann.storage().read(reading(KEY, 1)), Reason.STALE_PLACEMENT);
+        assertRefused(ann.storage().call(reading(KEY, 1)), Reason.STALE_PLACEMENT);
     }
 
     /** Else a coordinator would pass the failure on instead of waiting for the new layout. */

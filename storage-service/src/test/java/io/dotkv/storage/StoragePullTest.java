@@ -47,7 +47,7 @@ class StoragePullTest {
     }
 
     private CompletionStage<Outcome<Integer>> pull(Taker taker) {
-        Requests.Pull request = new Requests.Pull(1, 2, done(ben.storage().clocks(Set.of())));
+        Requests.Pull request = new Requests.Pull(1, 2, done(ben.storage().call(new Requests.Clocks(Set.of()))));
         return ann.storage().pull(request, taker::take);
     }
 
@@ -91,7 +91,7 @@ class StoragePullTest {
             for (int key = 0; key < 100; key++) {
                 ann.mutate(StorageRig.putting("key " + key, "newer"));
             }
-            return ben.storage().absorb(message);
+            return ben.storage().call(new Requests.Absorb(message));
         });
         done(pull);
         for (int key = 0; key < 100; key++) {
@@ -148,7 +148,7 @@ class StoragePullTest {
     @Test
     void aPartitionThatIsNotHeldIsReportedAndTheOthersAreSent() {
         PartitionClock elsewhere = new PartitionClock(new PartitionId(77), DotSet.EMPTY, "x/y", true, List.of());
-        List<PartitionClock> clocks = new ArrayList<>(done(ben.storage().clocks(Set.of())));
+        List<PartitionClock> clocks = new ArrayList<>(done(ben.storage().call(new Requests.Clocks(Set.of()))));
         clocks.addFirst(elsewhere);
         List<PullMessage> messages = new ArrayList<>();
         done(ann.storage().pull(new Requests.Pull(1, 2, clocks), message -> {
@@ -170,7 +170,7 @@ class StoragePullTest {
         List<PullMessage> messages = new ArrayList<>();
         done(pull(message -> {
             messages.add(message);
-            return ben.storage().absorb(message);
+            return ben.storage().call(new Requests.Absorb(message));
         }));
         assertThat(messages.stream().filter(PullMessage.End.class::isInstance)).hasSize(StorageRig.PARTITIONS - 1);
         assertThat(messages)

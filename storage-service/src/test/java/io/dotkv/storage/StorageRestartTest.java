@@ -80,12 +80,12 @@ class StorageRestartTest {
         for (int key = 0; key < 100; key++) {
             ann.put("key " + key, "v" + key);
         }
-        List<PartitionClock> clocks = done(ann.storage().clocks(Set.of()));
+        List<PartitionClock> clocks = done(ann.storage().call(new Requests.Clocks(Set.of())));
         assertThat(ann.restart().actor()).contains(new Actor(1, 2));
         for (int key = 0; key < 100; key++) {
             assertThat(ann.values("key " + key)).containsExactly("v" + key);
         }
-        assertThat(done(ann.storage().clocks(Set.of())))
+        assertThat(done(ann.storage().call(new Requests.Clocks(Set.of()))))
                 .extracting(PartitionClock::clock)
                 .isEqualTo(clocks.stream().map(PartitionClock::clock).toList());
         assertThat(ann.put("key 1", "new").events().getFirst().actor()).isEqualTo(new Actor(1, 2));
@@ -96,10 +96,14 @@ class StorageRestartTest {
         StorageRig ann = rig("ann", 1);
         AssignmentAck first = ann.start();
         ann.put("cart", "apples");
-        assertThat(done(ann.storage().assume(ann.assignment(9, 5, 1)))).isEqualTo(first);
-        assertThat(done(ann.storage().assume(ann.assignment(9, 5, 2)))).isEqualTo(first);
-        assertThat(done(ann.storage().assume(ann.assignment(9, 5, 1)))).isEqualTo(first);
-        assertThat(done(ann.storage().describe()).placement()).isEqualTo(2);
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(9, 5, 1)))))
+                .isEqualTo(first);
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(9, 5, 2)))))
+                .isEqualTo(first);
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(9, 5, 1)))))
+                .isEqualTo(first);
+        assertThat(done(ann.storage().call(new Requests.Describe())).placement())
+                .isEqualTo(2);
     }
 
     @Test
@@ -109,7 +113,7 @@ class StorageRestartTest {
         ann.put("cart", "apples");
         ann.close();
         ann.open();
-        AssignmentAck opened = done(ann.storage().assume(ann.assignment()));
+        AssignmentAck opened = done(ann.storage().call(new Requests.Assume(ann.assignment())));
         assertThat(opened.actor()).isEmpty();
         assertThat(opened.lastBoot()).isEqualTo(1);
         assertThat(opened.notVoting()).isEmpty();
@@ -118,7 +122,7 @@ class StorageRestartTest {
                 putting("cart", "pears"), Refusal.Reason.NO_ACTOR, "waits until the cluster has agreed on its boot");
         ann.apply(ben.put("basket", "plums"));
         assertThat(ann.values("basket")).containsExactly("plums");
-        assertThat(done(ann.storage().assume(ann.assignment(2, opened.life(), 1)))
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(2, opened.life(), 1))))
                         .actor())
                 .contains(new Actor(1, 2));
         assertThat(ann.put("cart", "pears").events().getFirst().actor()).isEqualTo(new Actor(1, 2));
@@ -129,10 +133,10 @@ class StorageRestartTest {
         StorageRig ann = rig("ann", 1);
         StorageRig ben = started(rig("ben", 2));
         ann.open();
-        done(ann.storage().assume(ann.assignment()));
+        done(ann.storage().call(new Requests.Assume(ann.assignment())));
         Delta put = ben.put("basket", "plums");
-        assertRefused(ann.storage().apply(new Requests.Apply(1, put, "", StorageRig.soon())), Refusal.Reason.NO_ACTOR);
-        done(ann.storage().assume(ann.assignment(1, 0, 1)));
+        assertRefused(ann.storage().call(new Requests.Apply(1, put, "", StorageRig.soon())), Refusal.Reason.NO_ACTOR);
+        done(ann.storage().call(new Requests.Assume(ann.assignment(1, 0, 1))));
         ann.apply(put);
         assertThat(ann.values("basket")).containsExactly("plums");
     }
@@ -141,14 +145,18 @@ class StorageRestartTest {
     void aBootThatIsNotAboveAllThatTheDiskHadIsRefused() {
         StorageRig ann = rig("ann", 1);
         ann.open();
-        assertThat(done(ann.storage().assume(ann.assignment(17, 0, 1))).actor()).contains(new Actor(1, 17));
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(17, 0, 1))))
+                        .actor())
+                .contains(new Actor(1, 17));
         ann.close();
         ann.open();
-        AssignmentAck opened = done(ann.storage().assume(ann.assignment()));
+        AssignmentAck opened = done(ann.storage().call(new Requests.Assume(ann.assignment())));
         assertThat(opened.lastBoot()).isEqualTo(17);
-        assertThat(refusal(ann.storage().assume(ann.assignment(17, 0, 1))))
+        assertThat(refusal(ann.storage().call(new Requests.Assume(ann.assignment(17, 0, 1)))))
                 .satisfies(refusal -> assertThat(refusal.detail()).contains("boot 17 is not above boot 17"));
-        assertThat(done(ann.storage().assume(ann.assignment(18, 0, 1))).actor()).contains(new Actor(1, 18));
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(18, 0, 1))))
+                        .actor())
+                .contains(new Actor(1, 18));
     }
 
     @Test
@@ -158,12 +166,14 @@ class StorageRestartTest {
         ann.close();
         ann.open();
         long unknownLife = 12345;
-        assertThat(done(ann.storage().assume(ann.assignment())).notVoting()).isEmpty();
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment())))
+                        .notVoting())
+                .isEmpty();
         Assignment boot = ann.assignment(9, unknownLife, 1);
-        Outcome<AssignmentAck> outcome = await(ann.storage().assume(boot));
+        Outcome<AssignmentAck> outcome = await(ann.storage().call(new Requests.Assume(boot)));
         while (outcome instanceof Outcome.Refused<AssignmentAck>(Refusal refusal)) {
             assertThat(refusal.reason()).isEqualTo(Refusal.Reason.NOT_VOTING);
-            outcome = await(ann.storage().assume(boot));
+            outcome = await(ann.storage().call(new Requests.Assume(boot)));
         }
         AssignmentAck assumed = ((Outcome.Done<AssignmentAck>) outcome).value();
         assertThat(assumed.actor()).contains(new Actor(1, 9));
@@ -174,7 +184,9 @@ class StorageRestartTest {
     @Test
     void theDataOfAnotherNodeOrClusterIsRefused() {
         StorageRig ann = started(rig("ann", 1));
-        assertRefused(ann.storage().assume(other(ann, "d".repeat(32), "n1", 1)), Refusal.Reason.WRONG_IDENTITY);
+        assertRefused(
+                ann.storage().call(new Requests.Assume(other(ann, "d".repeat(32), "n1", 1))),
+                Refusal.Reason.WRONG_IDENTITY);
         ann.close();
         for (Assignment assignment : List.of(
                 other(ann, "d".repeat(32), "n1", 1),
@@ -182,7 +194,7 @@ class StorageRestartTest {
                 other(ann, "c".repeat(32), "n1", 2))) {
             ann.open();
             assertRefused(
-                    ann.storage().assume(assignment),
+                    ann.storage().call(new Requests.Assume(assignment)),
                     Refusal.Reason.WRONG_IDENTITY,
                     "belongs to node n1",
                     "a data folder of its own");
@@ -215,17 +227,17 @@ class StorageRestartTest {
         Delta put = ann.put("cart", "apples");
         Requests.Apply write = new Requests.Apply(1, put, "request 1", StorageRig.soon());
         Requests.Apply repair = new Requests.Apply(1, put, "", StorageRig.soon());
-        done(ben.storage().apply(write));
-        done(ben.storage().assume(retiring(ben, new Actor(1, 2), DotSet.of(put.events()))));
+        done(ben.storage().call(write));
+        done(ben.storage().call(new Requests.Assume(retiring(ben, new Actor(1, 2), DotSet.of(put.events())))));
         Until.isTrue(
                 "the boots are retired",
-                () -> done(ben.storage().clocks(Set.of())).stream()
+                () -> done(ben.storage().call(new Requests.Clocks(Set.of()))).stream()
                         .allMatch(clock -> clock.clock().floorOf(1) == 2));
         Requests.Apply unknown = new Requests.Apply(1, put, "request 2", StorageRig.soon());
-        assertRefused(ben.storage().apply(unknown), Refusal.Reason.RETIRED);
-        done(ben.storage().apply(repair));
+        assertRefused(ben.storage().call(unknown), Refusal.Reason.RETIRED);
+        done(ben.storage().call(repair));
         // By its own name it is known to be here.
-        done(ben.storage().apply(write));
+        done(ben.storage().call(write));
         assertThat(ben.values("cart")).containsExactly("apples");
     }
 
@@ -235,7 +247,7 @@ class StorageRestartTest {
      */
     private static Assignment retiring(StorageRig rig, Actor first, DotSet ends) {
         TreeMap<PartitionId, DotSet> all = new TreeMap<>();
-        for (PartitionClock clock : done(rig.storage().clocks(Set.of()))) {
+        for (PartitionClock clock : done(rig.storage().call(new Requests.Clocks(Set.of())))) {
             all.put(clock.partition(), clock.clock().intersect(ends));
         }
         Retirement retirement = new Retirement(first, 7, Retirement.State.COMMITTED, all);
@@ -300,24 +312,26 @@ class StorageRestartTest {
         assertThat(rig.start().notVoting()).isEmpty();
         assertThat(rig.values("cart")).isEqualTo(values);
         rig.put("basket", "plums");
-        assertThat(done(rig.storage().describe()).health().possibleLoss())
+        assertThat(done(rig.storage().call(new Requests.Describe())).health().possibleLoss())
                 .contains(why)
                 .contains("no other node has them");
         assertThat(rig.restart().notVoting()).isEmpty();
         assertThat(rig.values("basket")).containsExactly("plums");
-        assertThat(done(rig.storage().describe()).health().possibleLoss()).isEmpty();
+        assertThat(done(rig.storage().call(new Requests.Describe())).health().possibleLoss())
+                .isEmpty();
     }
 
     @Test
     void aReplicaWithoutOthersThatTurnsOutToBeOldWhenItsBootIsAgreedOnKeepsItsVoteAndItsData() {
         StorageRig ann = filledAlone("ann");
         ann.open();
-        done(ann.storage().assume(ann.assignment()));
+        done(ann.storage().call(new Requests.Assume(ann.assignment())));
         ann.retiring(Retirements.NONE.withFloor(new Actor(1, 9)).at(7));
-        AssignmentAck assumed = done(ann.storage().assume(ann.assignment(9, 12345, 1)));
+        AssignmentAck assumed = done(ann.storage().call(new Requests.Assume(ann.assignment(9, 12345, 1))));
         assertThat(assumed.notVoting()).isEmpty();
         assertThat(ann.values("cart")).containsExactly("apples");
-        assertThat(done(ann.storage().describe()).health().possibleLoss()).contains("restored from a");
+        assertThat(done(ann.storage().call(new Requests.Describe())).health().possibleLoss())
+                .contains("restored from a");
     }
 
     @Test
@@ -328,14 +342,15 @@ class StorageRestartTest {
         cyd.apply(ben.put("cart", "apples"));
         long lifeOnTheLostDisk = 77;
         ann.open();
-        done(ann.storage().assume(ann.assignment(0, lifeOnTheLostDisk, 1)));
+        done(ann.storage().call(new Requests.Assume(ann.assignment(0, lifeOnTheLostDisk, 1))));
         ann.pull(ben);
         ann.retiring(Retirements.NONE.withFloor(new Actor(2, 2)).at(7));
         Assignment boot = ann.assignment(5, lifeOnTheLostDisk, 1);
         Until.isTrue(
-                "the boot is taken", () -> await(ann.storage().assume(boot)) instanceof Outcome.Done<AssignmentAck>);
+                "the boot is taken",
+                () -> await(ann.storage().call(new Requests.Assume(boot))) instanceof Outcome.Done<AssignmentAck>);
         assertThat(folder.resolve("ann/engine-of-the-past")).doesNotExist();
-        assertThat(done(ann.storage().clocks(Set.of())))
+        assertThat(done(ann.storage().call(new Requests.Clocks(Set.of()))))
                 .allSatisfy(clock -> assertThat(clock.clock()).isEqualTo(DotSet.EMPTY));
     }
 
@@ -343,10 +358,10 @@ class StorageRestartTest {
     void aProcessWhoseActorIsRetiredIssuesNoMoreDotsAndEndsWithoutADefect() {
         StorageRig ann = started(rig("ann", 1));
         Delta put = ann.put("cart", "apples");
-        done(ann.storage().assume(retiring(ann, new Actor(1, 2), DotSet.of(put.events()))));
+        done(ann.storage().call(new Requests.Assume(retiring(ann, new Actor(1, 2), DotSet.of(put.events())))));
         Until.isTrue(
                 "the boots are retired",
-                () -> done(ann.storage().clocks(Set.of())).stream()
+                () -> done(ann.storage().call(new Requests.Clocks(Set.of()))).stream()
                         .allMatch(clock -> clock.clock().floorOf(1) == 2));
         ann.assertRefuses(putting("cart", "pears"), Refusal.Reason.NO_ACTOR, "another process has replaced this one");
         assertThat(ann.values("cart")).containsExactly("apples");
@@ -377,7 +392,8 @@ class StorageRestartTest {
     void aLostFolderOfANodeThatPeersKnowDoesNotVote() {
         StorageRig ann = rig("ann", 1);
         ann.open();
-        assertThat(done(ann.storage().assume(ann.assignment(5, 77, 1))).notVoting())
+        assertThat(done(ann.storage().call(new Requests.Assume(ann.assignment(5, 77, 1))))
+                        .notVoting())
                 .hasSize(StorageRig.PARTITIONS);
     }
 
@@ -389,19 +405,21 @@ class StorageRestartTest {
         ann.open();
         long lifeOnTheLostDisk = 77;
         Assignment assignment = ann.assignment(0, lifeOnTheLostDisk, 1);
-        assertThat(done(ann.storage().assume(assignment)).notVoting()).hasSize(StorageRig.PARTITIONS);
+        assertThat(done(ann.storage().call(new Requests.Assume(assignment))).notVoting())
+                .hasSize(StorageRig.PARTITIONS);
         ann.pull(ben);
         ann.pull(cyd);
         ann.close();
         ann.open();
-        assertThat(done(ann.storage().assume(assignment)).notVoting())
+        assertThat(done(ann.storage().call(new Requests.Assume(assignment))).notVoting())
                 .as("it has caught up, and still has no boot")
                 .hasSize(StorageRig.PARTITIONS);
         Assignment booted = ann.assignment(1, lifeOnTheLostDisk, 1);
-        done(ann.storage().assume(booted));
+        done(ann.storage().call(new Requests.Assume(booted)));
         ann.pull(ben);
         ann.pull(cyd);
-        assertThat(done(ann.storage().assume(booted)).notVoting()).isEmpty();
+        assertThat(done(ann.storage().call(new Requests.Assume(booted))).notVoting())
+                .isEmpty();
     }
 
     @Test
@@ -421,7 +439,7 @@ class StorageRestartTest {
                 return engine;
             });
             dying.open();
-            assertRefused(dying.storage().assume(dying.assignment()), Refusal.Reason.ENGINE_FAILED);
+            assertRefused(dying.storage().call(new Requests.Assume(dying.assignment())), Refusal.Reason.ENGINE_FAILED);
             dying.close();
         }
         assertThat(ann.start().notVoting()).hasSize(StorageRig.PARTITIONS);
@@ -540,7 +558,7 @@ class StorageRestartTest {
         after.open();
         after.close();
         after.open();
-        await(after.storage().assume(other(after, "d".repeat(32), "n1", 1)));
+        await(after.storage().call(new Requests.Assume(other(after, "d".repeat(32), "n1", 1))));
         after.close();
         assertThat(after.start().notVoting()).hasSize(StorageRig.PARTITIONS);
     }

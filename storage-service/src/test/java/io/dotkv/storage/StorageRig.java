@@ -141,7 +141,7 @@ public final class StorageRig implements AutoCloseable {
     AssignmentAck assume(ReleasedPartition... handedOver) {
         Assignment next = assignment(boot, life, placement);
         return done(storage()
-                .assume(new Assignment(
+                .call(new Requests.Assume(new Assignment(
                         next.clusterId(),
                         next.node(),
                         next.nodeNumber(),
@@ -151,7 +151,7 @@ public final class StorageRig implements AutoCloseable {
                         next.partitions(),
                         next.held(),
                         List.of(handedOver),
-                        next.retirements())));
+                        next.retirements()))));
     }
 
     /** Puts something between the storage and its engine, each time it is opened. */
@@ -189,11 +189,11 @@ public final class StorageRig implements AutoCloseable {
     /** Starts the storage, gives it its mandate and a boot, as if there was a cluster that agrees; what it is then. */
     public AssignmentAck start() {
         open();
-        AssignmentAck opened = done(storage().assume(assignment()));
+        AssignmentAck opened = done(storage().call(new Requests.Assume(assignment())));
         boot = Math.max(boot, opened.lastBoot()) + 1;
         long formerLife = life;
         life = opened.life();
-        return done(storage().assume(assignment(boot, formerLife, placement)));
+        return done(storage().call(new Requests.Assume(assignment(boot, formerLife, placement))));
     }
 
     AssignmentAck restart() {
@@ -368,7 +368,7 @@ public final class StorageRig implements AutoCloseable {
     }
 
     public Row row(String key) {
-        return done(storage().read(reading(key)));
+        return done(storage().call(reading(key)));
     }
 
     public List<String> values(String key) {
@@ -380,13 +380,13 @@ public final class StorageRig implements AutoCloseable {
     }
 
     public void apply(Delta delta) {
-        done(storage().apply(new Requests.Apply(1, delta, "write " + delta.events(), soon())));
+        done(storage().call(new Requests.Apply(1, delta, "write " + delta.events(), soon())));
     }
 
     /** Pulls everything that is missing from another. */
     void pull(StorageRig from) {
-        Requests.Pull pull = new Requests.Pull(1, node, done(storage().clocks(Set.of())));
-        done(from.storage().pull(pull, message -> storage().absorb(message)));
+        Requests.Pull pull = new Requests.Pull(1, node, done(storage().call(new Requests.Clocks(Set.of()))));
+        done(from.storage().pull(pull, message -> storage().call(new Requests.Absorb(message))));
     }
 
     /** A key of the partition. */

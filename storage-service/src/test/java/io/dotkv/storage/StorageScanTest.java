@@ -43,7 +43,7 @@ class StorageScanTest {
     }
 
     private RowPage page(Bytes after, String prefix, int limit, Set<PartitionId> partitions) {
-        return done(ann.storage().scan(new Requests.Scan(1, after, Bytes.utf8(prefix), limit, partitions, soon())));
+        return done(ann.storage().call(new Requests.Scan(1, after, Bytes.utf8(prefix), limit, partitions, soon())));
     }
 
     /** All keys that a scan page by page shows. */
@@ -107,7 +107,7 @@ class StorageScanTest {
                     .toList();
 
             RowPage page = done(
-                    ann.storage().scan(new Requests.Scan(1, after, Bytes.utf8("a"), limit, Set.of(), soon(), range)));
+                    ann.storage().call(new Requests.Scan(1, after, Bytes.utf8("a"), limit, Set.of(), soon(), range)));
 
             List<Key> shown = page.rows().stream().map(RowPage.KeyedRow::key).toList();
             assertThat(shown).as("round %d", round).isEqualTo(page.last() ? expected : expected.subList(0, limit));
@@ -125,7 +125,8 @@ class StorageScanTest {
             ann.done(deleting("key " + (number - 1)));
         }
 
-        assertThat(done(ann.storage().describe()).keysEstimate()).isOne();
+        assertThat(done(ann.storage().call(new Requests.Describe())).keysEstimate())
+                .isOne();
     }
 
     @Test
@@ -193,6 +194,6 @@ class StorageScanTest {
 
     @Test
     void aPageOfNoRowsIsRefused() {
-        assertRefused(ann.storage().scan(scanning(0)), Refusal.Reason.NOT_UNDERSTOOD);
+        assertRefused(ann.storage().call(scanning(0)), Refusal.Reason.NOT_UNDERSTOOD);
     }
 }

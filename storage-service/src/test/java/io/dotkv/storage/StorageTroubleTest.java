@@ -78,8 +78,8 @@ class StorageTroubleTest {
             assertThat(refusal.reason()).isEqualTo(Refusal.Reason.ENGINE_FAILED);
             assertThat(refusal.detail()).isEqualTo("node n1: the disk is full");
         }
-        assertRefused(ann.storage().apply(new Requests.Apply(1, delta, "", soon())), Refusal.Reason.ENGINE_FAILED);
-        assertRefused(ann.storage().scan(scanning(9)), Refusal.Reason.ENGINE_FAILED);
+        assertRefused(ann.storage().call(new Requests.Apply(1, delta, "", soon())), Refusal.Reason.ENGINE_FAILED);
+        assertRefused(ann.storage().call(scanning(9)), Refusal.Reason.ENGINE_FAILED);
         assertThat(ann.values("cart")).containsExactly("apples");
         assertThat(ann.fatal).hasSize(1);
     }
@@ -241,9 +241,9 @@ class StorageTroubleTest {
         ann.close();
         ann.flipBitIn(Arrays.copyOfRange(value, 25_000, 25_100));
         ann.start();
-        assertRefused(ann.storage().read(reading("cart")), Refusal.Reason.DAMAGED);
+        assertRefused(ann.storage().call(reading("cart")), Refusal.Reason.DAMAGED);
         ann.assertRefuses(putting("cart", "pears"), Refusal.Reason.DAMAGED);
-        assertRefused(ann.storage().scan(scanning(99)), Refusal.Reason.DAMAGED);
+        assertRefused(ann.storage().call(scanning(99)), Refusal.Reason.DAMAGED);
         assertThat(ann.values("zinc box")).containsExactly("figs");
         ann.put("zinc box", "dates");
         assertThat(ann.fatal).isEmpty();
@@ -263,8 +263,8 @@ class StorageTroubleTest {
                     StorageRig.Told one = new StorageRig.Told();
                     storage.mutate(putting("key " + number + " " + round, "v"), one);
                     told.add(one);
-                    await(storage.read(reading("key " + number + " " + round / 2)));
-                    await(storage.scan(scanning(3)));
+                    await(storage.call(reading("key " + number + " " + round / 2)));
+                    await(storage.call(scanning(3)));
                     underWay.countDown();
                 }
             }));
@@ -277,12 +277,12 @@ class StorageTroubleTest {
         for (Thread client : clients) {
             client.join();
         }
-        assertRefused(storage.read(reading("cart")), Refusal.Reason.STOPPING);
+        assertRefused(storage.call(reading("cart")), Refusal.Reason.STOPPING);
         long acknowledged = told.stream()
                 .filter(one -> await(one.ended) instanceof Outcome.Done<Long>)
                 .count();
         ann.restart();
-        long kept = done(ann.storage().clocks(Set.of())).stream()
+        long kept = done(ann.storage().call(new Requests.Clocks(Set.of()))).stream()
                 .mapToLong(clock -> clock.clock().size())
                 .sum();
         assertThat(kept).isEqualTo(acknowledged);

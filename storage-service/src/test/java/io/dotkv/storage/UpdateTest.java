@@ -75,7 +75,7 @@ class UpdateTest {
     @Test
     void aRetryCountsOnceAtTheSameReplicaAndAtOneThatTookTheDelta() {
         Delta delta = ann.done(updating("r1", adding("fig"), COUNT)).delta();
-        done(bob.storage().apply(new Requests.Apply(1, delta, "r1", soon())));
+        done(bob.storage().call(new Requests.Apply(1, delta, "r1", soon())));
         for (StorageRig replica : List.of(ann, bob)) {
             StampedWrite again = replica.done(updating("r1", adding("fig"), COUNT));
             assertThat(again.repeated()).isTrue();

@@ -89,7 +89,7 @@ public final class SnapshotReader {
 
     private CompletionStage<Stream<Voter>> vote(ReplicaClient replica) {
         return replica.storage()
-                .clocks(Set.of(partition))
+                .call(new Requests.Clocks(Set.of(partition)))
                 .thenApply(outcome -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
                         ? clocks.stream()
                                 .filter(clock -> clock.voting() && clock.placement() <= topology.placement())

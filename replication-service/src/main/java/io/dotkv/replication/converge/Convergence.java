@@ -10,6 +10,7 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.UnackedWrites;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageDescription;
 import java.util.LinkedHashSet;
@@ -153,7 +154,7 @@ public final class Convergence {
     /** Finds out which peers have pulled from the own storage. */
     private void listen(Topology current) {
         ReplicaClient.onEnd(
-                own.describe(),
+                own.call(new Requests.Describe()),
                 outcome -> surroundings.scheduler().execute(() -> {
                     if (outcome instanceof Outcome.Done<StorageDescription>(StorageDescription told)) {
                         told.peers().forEach(lag -> heard(current, lag));

@@ -9,6 +9,7 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageDescription;
 import java.util.List;
 import java.util.Map;
@@ -51,14 +52,14 @@ public final class PendingConvergence {
                 PATIENCE_NANOS,
                 asked,
                 scheduler,
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().clocks(Set.of()), taker),
+                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(Set.of())), taker),
                 clocks::complete);
         CompletableFuture<Map<ReplicaClient, Outcome<StorageDescription>>> described = new CompletableFuture<>();
         GatheredAnswers.askWithin(
                 PATIENCE_NANOS,
                 unreachable.isEmpty() ? List.of() : asked,
                 scheduler,
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().describe(), taker),
+                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Describe()), taker),
                 described::complete);
         return clocks.thenCombine(described, (told, descriptions) -> {
             GatheredAnswers.done(told).forEach(round::told);

@@ -59,7 +59,7 @@ public final class Pull {
     }
 
     public void start(long placement, int ownNumber, Set<PartitionId> shared, long wallMillis) {
-        ReplicaClient.onEnd(own.clocks(shared), outcome -> {
+        ReplicaClient.onEnd(own.call(new Requests.Clocks(shared)), outcome -> {
             if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
                 copied = clocks.stream()
                         .filter(clock -> !clock.voting())
@@ -98,7 +98,7 @@ public final class Pull {
                     + unavailable.refusal().detail();
             return CompletableFuture.completedFuture(null);
         }
-        return own.absorb(message)
+        return own.call(new Requests.Absorb(message))
                 .thenAccept(this::absorbed)
                 .thenCompose(taken -> copied.contains(message.partition())
                         ? rest.apply(message)

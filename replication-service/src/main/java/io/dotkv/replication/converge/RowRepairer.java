@@ -89,7 +89,8 @@ public final class RowRepairer {
         if (!looking && lookNanos - nowNanos <= 0) {
             looking = true;
             ReplicaClient.onEnd(
-                    own.damaged(), outcome -> surroundings.scheduler().execute(() -> looked(outcome)));
+                    own.call(new Requests.Damaged()),
+                    outcome -> surroundings.scheduler().execute(() -> looked(outcome)));
         }
         for (Repair repair : List.copyOf(repairs.values())) {
             if (!repair.isRunning && repair.dueNanos - nowNanos <= 0 && running < AT_ONCE) {
@@ -160,7 +161,7 @@ public final class RowRepairer {
         Requests.Mend request =
                 new Requests.Mend(current.placement(), repair.key, joined, acceptsLoss, nowNanos() + READ_NANOS);
         ReplicaClient.onEnd(
-                own.mend(request), outcome -> surroundings.scheduler().execute(() -> mended(repair, request, outcome)));
+                own.call(request), outcome -> surroundings.scheduler().execute(() -> mended(repair, request, outcome)));
     }
 
     private void mended(Repair repair, Requests.Mend request, Outcome<RowRepair> outcome) {

@@ -167,7 +167,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 scan.range());
         ReplicaClient replica = topology.all().get(fetch.node());
         CompletionStage<Outcome<RowPage>> call =
-                TracedCalls.call("scan", replica.node(), () -> replica.storage().scan(request));
+                TracedCalls.call("scan", replica.node(), () -> replica.storage().call(request));
         synchronized (calls) {
             calls.add(call);
         }

@@ -77,13 +77,13 @@ public final class PendingExplanation {
             return;
         }
         Requests.Read read = new Requests.Read(topology.placement(), key, deadlineNanos);
-        ReplicaClient.onEnd(replica.storage().read(read), outcome -> {
+        ReplicaClient.onEnd(replica.storage().call(read), outcome -> {
             if (outcome instanceof Outcome.Refused<Row>(Refusal refusal)
                     && refusal.reason() == Refusal.Reason.NOT_VOTING) {
                 Requests.Scan look =
                         new Requests.Scan(0, Bytes.EMPTY, key.bytes(), 1, Set.of(partition), deadlineNanos);
                 ReplicaClient.onEnd(
-                        replica.storage().scan(look),
+                        replica.storage().call(look),
                         page -> taker.accept(page.map(rows -> new Shown(rowIn(rows), false))));
             } else {
                 taker.accept(outcome.map(row -> new Shown(row, true)));

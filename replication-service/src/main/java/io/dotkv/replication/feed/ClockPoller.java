@@ -12,6 +12,7 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -169,7 +170,7 @@ final class ClockPoller {
         }
         long askedNanos = port.clock().monotonicNanos();
         ReplicaClient.onEnd(
-                replica.storage().clocks(partitions),
+                replica.storage().call(new Requests.Clocks(partitions)),
                 outcome -> scheduler.execute(() -> polled(replica, partitions, askedNanos, outcome)));
     }
 

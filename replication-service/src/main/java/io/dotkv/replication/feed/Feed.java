@@ -96,7 +96,7 @@ public final class Feed implements AutoCloseable {
         switch (effect) {
             case WatchEffect.Join(ConsumerGroups.Candidate who, Optional<ConsumerGroup> known) -> join(who, known);
             case WatchEffect.Fetch(ReplicaClient replica, Requests.Changes request) ->
-                ReplicaClient.onEnd(replica.storage().changes(request), this::reserve);
+                ReplicaClient.onEnd(replica.storage().call(request), this::reserve);
             case WatchEffect.Settle(List<Key> rows) -> {
                 var _ = ChosenGroups.read(shared.keys, rows, shared.deadlineNanos())
                         .thenAccept(groups -> post(now -> core.settled(groups, now)));

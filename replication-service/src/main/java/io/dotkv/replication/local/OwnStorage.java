@@ -34,6 +34,7 @@ import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.time.Duration;
 import java.util.List;
@@ -199,7 +200,7 @@ final class OwnStorage implements RowCheck.Mender {
 
     private void assign(Assignment assignment) {
         ReplicaClient.onEnd(
-                storage.assume(assignment),
+                storage.call(new Requests.Assume(assignment)),
                 outcome -> ports.scheduler().execute(() -> {
                     if (outcome instanceof Outcome.Done<AssignmentAck>(AssignmentAck ack)) {
                         handoff.released(ack.released());
@@ -234,7 +235,7 @@ final class OwnStorage implements RowCheck.Mender {
     /** A replica that catches up votes when it has: nobody tells. */
     private void lookForVotes() {
         if (!votes && bootstrap.isAssigned()) {
-            ReplicaClient.onEnd(storage.clocks(Set.of()), outcome -> {
+            ReplicaClient.onEnd(storage.call(new Requests.Clocks(Set.of())), outcome -> {
                 if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
                     votes |= clocks.stream().anyMatch(PartitionClock::voting);
                 }

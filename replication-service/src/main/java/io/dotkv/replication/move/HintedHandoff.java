@@ -144,7 +144,7 @@ public final class HintedHandoff {
         last = node;
         long over = closed;
         ReplicaClient.onEnd(
-                own.nextHints(new Requests.NextHints(over, node, delivered)),
+                own.call(new Requests.NextHints(over, node, delivered)),
                 outcome -> surroundings.scheduler().execute(() -> {
                     isBusy = false;
                     nextNanos = nowNanos() + PAUSE_NANOS;

@@ -22,6 +22,7 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageUse;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -204,7 +205,7 @@ public final class RebalanceWork {
                 PATIENCE_NANOS,
                 storages,
                 surroundings.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().usage(), taker),
+                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Usage()), taker),
                 answers -> surroundings.scheduler().execute(() -> begin(known.agreement(), targets, answers)));
     }
 
@@ -252,7 +253,7 @@ public final class RebalanceWork {
                 PATIENCE_NANOS,
                 replicas,
                 surroundings.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().clocks(asked), taker),
+                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(asked)), taker),
                 answers -> surroundings.scheduler().execute(() -> answered(current, known, asked, answers)));
     }
 

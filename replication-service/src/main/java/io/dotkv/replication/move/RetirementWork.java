@@ -12,6 +12,7 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public final class RetirementWork {
         GatheredAnswers.<List<PartitionClock>>ask(
                 replicas,
                 surroundings.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().clocks(partitions), taker),
+                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(partitions)), taker),
                 answers -> {
                     // Not the answers of a round that was given up.
                     if (isAsking && askedNanos == nowNanos) {

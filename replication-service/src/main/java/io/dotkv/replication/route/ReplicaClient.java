@@ -169,7 +169,7 @@ public final class ReplicaClient {
 
     public void read(Requests.Read request, Consumer<Outcome<Row>> taker) {
         if (enter(0)) {
-            finish(TracedCalls.call("read", node, () -> storage.read(request)), 0, taker);
+            finish(TracedCalls.call("read", node, () -> storage.call(request)), 0, taker);
         } else {
             taker.accept(full());
         }
@@ -179,7 +179,7 @@ public final class ReplicaClient {
         long size = bytesOf(request.delta());
         if (enter(size)) {
             appliesBegun.incrementAndGet();
-            finish(TracedCalls.call("apply", node, () -> storage.apply(request)), size, outcome -> {
+            finish(TracedCalls.call("apply", node, () -> storage.call(request)), size, outcome -> {
                 appliesEnded.incrementAndGet();
                 taker.accept(outcome);
             });
@@ -191,7 +191,10 @@ public final class ReplicaClient {
     public void paxos(PaxosCall call, Consumer<Outcome<PaxosReply>> taker) {
         long size = call.sizeBytes();
         if (enter(size)) {
-            finish(TracedCalls.call(TracedCalls.nameOf(call), node, () -> storage.paxos(call)), size, taker);
+            finish(
+                    TracedCalls.call(TracedCalls.nameOf(call), node, () -> storage.call(new Requests.Paxos(call))),
+                    size,
+                    taker);
         } else {
             taker.accept(full());
         }
@@ -201,7 +204,7 @@ public final class ReplicaClient {
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
         long size = bytesOf(request.delta());
         if (enter(size)) {
-            finish(TracedCalls.call("keep hint", node, () -> storage.keepHint(request)), size, outcome -> {
+            finish(TracedCalls.call("keep hint", node, () -> storage.call(request)), size, outcome -> {
                 if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)
                         && refusal.reason() == Refusal.Reason.NOT_A_FALLBACK) {
                     closedRegistration = Math.max(closedRegistration, request.registration());

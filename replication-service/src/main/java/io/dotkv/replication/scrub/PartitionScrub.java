@@ -64,7 +64,8 @@ final class PartitionScrub {
         GatheredAnswers.ask(
                 replicas,
                 run.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().clocks(Set.of(partition)), taker),
+                (replica, taker) ->
+                        ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(Set.of(partition))), taker),
                 this::begin);
     }
 
@@ -217,7 +218,7 @@ final class PartitionScrub {
         GatheredAnswers.<Digests>ask(
                 asked,
                 run.scheduler(),
-                (replica, answered) -> ReplicaClient.onEnd(replica.storage().digest(request), answered),
+                (replica, answered) -> ReplicaClient.onEnd(replica.storage().call(request), answered),
                 answers -> {
                     Map<ReplicaClient, Digests> digests = new LinkedHashMap<>();
                     answers.forEach((replica, outcome) -> {

@@ -16,6 +16,7 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.replication.strict.paxos.ProposerRoute;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -67,7 +68,7 @@ public final class GroupSweeper {
             return;
         }
         drains.values().removeIf(drain -> drain.events.getNow(Optional.empty()).isEmpty());
-        ReplicaClient.onEnd(own.dueGroups(), outcome -> {
+        ReplicaClient.onEnd(own.call(new Requests.DueGroups()), outcome -> {
             List<Key> due = outcome instanceof Outcome.Done<List<Key>>(List<Key> rows) ? rows : List.of();
             var _ = CompletableFuture.allOf(due.stream().map(this::sweep).toArray(CompletableFuture<?>[]::new))
                     .whenComplete((done, failure) -> scheduler.schedule(this::round, due.isEmpty() ? PAUSE_NANOS : 0));
@@ -82,7 +83,7 @@ public final class GroupSweeper {
         // A read tells which replica proposes at present. Without it two nodes could leave the row to each other.
         PartitionId partition = topology.partitionOf(row);
         ProposerRoute route = keys.route(partition);
-        return own.paxos(call(topology, row, PartitionBallot.NONE, new PaxosCall.Prepare()))
+        return own.call(new Requests.Paxos(call(topology, row, PartitionBallot.NONE, new PaxosCall.Prepare())))
                 .thenCompose(outcome -> {
                     if (outcome instanceof Outcome.Done<PaxosReply>(PaxosReply reply)) {
                         route.saw(reply.ballot());
@@ -112,11 +113,11 @@ public final class GroupSweeper {
         }
         return drain.events.thenCompose(events -> events.isEmpty()
                 ? Result.done(false)
-                : own.paxos(call(
+                : own.call(new Requests.Paxos(call(
                                 topology,
                                 row,
                                 ballot,
-                                new PaxosCall.Remove(chosen.group().version(), events.get())))
+                                new PaxosCall.Remove(chosen.group().version(), events.get()))))
                         .thenCompose(removed -> Result.done(true)));
     }
 
@@ -139,7 +140,7 @@ public final class GroupSweeper {
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : topology.replica(member.get().node())
                         .storage()
-                        .paxos(call)
+                        .call(new Requests.Paxos(call))
                         .thenApply(outcome -> outcome instanceof Outcome.Done<PaxosReply>(PaxosReply.Drained drained)
                                         && drained.boot() == state.retirements().floorOf(number)
                                 ? Optional.of(drained.clock())

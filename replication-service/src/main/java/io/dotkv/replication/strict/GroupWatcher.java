@@ -8,6 +8,7 @@ import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -115,7 +116,7 @@ final class GroupWatcher {
         waiting += request.step() instanceof PaxosCall.Await ? 1 : 0;
         // Not through the client's count of unanswered calls, by which other requests choose their replicas.
         ReplicaClient.onEnd(
-                call.replica.storage().paxos(request),
+                call.replica.storage().call(new Requests.Paxos(request)),
                 outcome -> port.timers().run(() -> answered(watched, call, outcome), 0));
     }
 

@@ -7,6 +7,7 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -72,7 +73,7 @@ final class UpgradeCheck {
                 PartitionBallot.NONE,
                 new PaxosCall.Probe(member.isOwn()),
                 port.clock().monotonicNanos() + CALL_NANOS);
-        ReplicaClient.onEnd(member.storage().paxos(probe), outcome -> {
+        ReplicaClient.onEnd(member.storage().call(new Requests.Paxos(probe)), outcome -> {
             if (outcome instanceof Outcome.Done<PaxosReply>(PaxosReply.Accepted _)) {
                 upgraded.add(member.node());
                 return;

@@ -20,6 +20,8 @@ import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.route.UnreachableStorage;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.StorageCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,7 +65,14 @@ class RebalanceWorkTest {
         }
 
         @Override
-        public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
+        public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+            return switch (call) {
+                case Requests.Clocks it -> it.answeredBy(clocks(it.partitions()));
+                default -> super.call(call);
+            };
+        }
+
+        private CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
             List<PartitionClock> clocks = new ArrayList<>();
             for (PartitionId partition : partitions) {
                 Placement placement = cluster.state().layout().placementOf(partition.number());

@@ -8,6 +8,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
 import java.util.concurrent.CompletionStage;
 
 /** The storage of a node as other nodes and its own coordination use it. It records each issued dot. */
@@ -56,29 +57,22 @@ final class ObservedStorage extends ForwardingStorage {
     }
 
     @Override
-    public CompletionStage<Outcome<AssignmentAck>> assume(Assignment mandate) {
-        return super.assume(mandate).whenComplete((outcome, failure) -> {
-            if (process.isAlive() && outcome instanceof Outcome.Done<AssignmentAck>(AssignmentAck assumed)) {
-                assumed.actor().ifPresent(node::worksAs);
-                mandate.held().forEach(held -> context.mayVote(held.partition()));
-                context.trace()
-                        .event(
-                                node.id().name(),
-                                "works as "
-                                        + assumed.actor()
-                                                .map(actor -> "actor " + actor)
-                                                .orElse("a replica without a boot")
-                                        + ", without a vote in " + assumed.notVoting());
+    public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        return super.call(call).whenComplete((outcome, failure) -> {
+            if (call instanceof Requests.Absorb(PullMessage.End end)) {
+                context.mayVote(end.partition());
+            } else if (call instanceof Requests.Assume(Assignment assignment)
+                    && process.isAlive()
+                    && outcome instanceof Outcome.Done<R>(AssignmentAck assumed)) {
+                assumed(assignment, assumed);
             }
         });
     }
 
-    @Override
-    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-        return super.absorb(message).whenComplete((outcome, failure) -> {
-            if (message instanceof PullMessage.End) {
-                context.mayVote(message.partition());
-            }
-        });
+    private void assumed(Assignment assignment, AssignmentAck assumed) {
+        assumed.actor().ifPresent(node::worksAs);
+        assignment.held().forEach(held -> context.mayVote(held.partition()));
+        String role = assumed.actor().map(actor -> "actor " + actor).orElse("a replica without a boot");
+        context.trace().event(node.id().name(), "works as " + role + ", without a vote in " + assumed.notVoting());
     }
 }

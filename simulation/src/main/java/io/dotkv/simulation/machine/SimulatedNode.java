@@ -12,6 +12,7 @@ import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
@@ -87,7 +88,10 @@ public final class SimulatedNode {
     public boolean isWhole() {
         return life != null
                 && life.hasActor()
-                && storage().clocks(Set.of()).toCompletableFuture().getNow(Outcome.unknown("it takes long"))
+                && storage()
+                                .call(new Requests.Clocks(Set.of()))
+                                .toCompletableFuture()
+                                .getNow(Outcome.unknown("it takes long"))
                         instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
                 && clocks.stream().allMatch(PartitionClock::voting);
     }
@@ -96,7 +100,7 @@ public final class SimulatedNode {
     public Optional<PartitionClock> clockOf(PartitionId partition) {
         return life != null
                         && storage()
-                                        .clocks(Set.of(partition))
+                                        .call(new Requests.Clocks(Set.of(partition)))
                                         .toCompletableFuture()
                                         .getNow(Outcome.unknown("it takes long"))
                                 instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)

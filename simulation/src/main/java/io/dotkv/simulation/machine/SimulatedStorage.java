@@ -1,35 +1,21 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.TraceText;
-import io.dotkv.storage.api.Assignment;
-import io.dotkv.storage.api.AssignmentAck;
-import io.dotkv.storage.api.Digests;
-import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.RowPage;
-import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.api.StorageDescription;
-import io.dotkv.storage.api.StorageUse;
-import io.dotkv.storage.api.feed.FeedPage;
+import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * The storage of another node, over a {@link ReconnectingLine}. What is known of a call without
@@ -50,10 +36,91 @@ final class SimulatedStorage implements Storage {
         this.line = new ReconnectingLine(network, client, meant, address);
     }
 
-    /** A request, with the deadline by the server's clock. */
-    private interface Request<T> extends BiFunction<Storage, Long, CompletionStage<Outcome<T>>> {}
+    @Override
+    public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        return switch (call) {
+            case Requests.Read it ->
+                send("read " + TraceText.of(it.key()), it, there -> new Requests.Read(it.placement(), it.key(), there));
+            case Requests.Apply it ->
+                send(
+                        "apply " + TraceText.of(it.delta()),
+                        it,
+                        there -> new Requests.Apply(it.placement(), it.delta(), it.requestId(), there));
+            case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
+            case Requests.Scan it ->
+                send(
+                        "scan",
+                        it,
+                        there -> new Requests.Scan(
+                                it.placement(),
+                                it.after(),
+                                it.prefix(),
+                                it.limit(),
+                                it.partitions(),
+                                there,
+                                it.range()));
+            case Requests.Digest it ->
+                send(
+                        "digest",
+                        it,
+                        there -> new Requests.Digest(
+                                it.placement(),
+                                it.partition(),
+                                it.common(),
+                                it.after(),
+                                it.ends(),
+                                it.rowsPerRange(),
+                                it.liveAtMillis(),
+                                there));
+            case Requests.Mend it ->
+                send(
+                        "mend " + TraceText.of(it.key()),
+                        it,
+                        there -> new Requests.Mend(it.placement(), it.key(), it.row(), it.acceptsLoss(), there));
+            case Requests.KeepHint it ->
+                send(
+                        "keep for node " + it.node() + " " + TraceText.of(it.delta()),
+                        it,
+                        there ->
+                                new Requests.KeepHint(it.registration(), it.node(), it.delta(), it.requestId(), there));
+            case Requests.Assume _ -> send("assume", call);
+            case Requests.DueGroups _ -> send("due groups", call);
+            case Requests.Changes _ -> send("changes", call);
+            case Requests.Clocks _ -> send("clocks", call);
+            case Requests.Absorb _ -> send("absorb", call);
+            case Requests.Damaged _ -> send("damaged", call);
+            case Requests.NextHints _ -> send("hints", call);
+            case Requests.Usage _ -> send("usage", call);
+            case Requests.Describe _ -> send("describe", call);
+        };
+    }
 
-    private <T> CompletionStage<Outcome<T>> call(String what, long deadlineNanos, Request<T> request) {
+    /** As on a real stream, the time in transit counts. */
+    private CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
+        long sentNanos = client.clock().monotonicNanos();
+        return send(
+                call.step().getClass().getSimpleName() + " " + TraceText.of(call.key()) + " " + call.ballot(),
+                call.deadlineNanos(),
+                there -> {
+                    long transitNanos = client.clock().monotonicNanos() - sentNanos;
+                    return new Requests.Paxos(new PaxosCall(
+                            call.placement(), call.key(), call.ballot(), call.step(), there - transitNanos));
+                });
+    }
+
+    private <R, T> CompletionStage<Outcome<R>> send(
+            String what, StorageCall.Timed<T> call, LongFunction<StorageCall<T>> request) {
+        return call.answeredBy(send(what, call.deadlineNanos(), request));
+    }
+
+    /** Sends a call that has no deadline of its own. */
+    private <T> CompletionStage<Outcome<T>> send(String what, StorageCall<T> call) {
+        return send(what, client.clock().monotonicNanos() + CALL_NANOS, _ -> call);
+    }
+
+    /** @param request makes the call when it arrives, from its deadline by the server's clock */
+    private <T> CompletionStage<Outcome<T>> send(
+            String what, long deadlineNanos, LongFunction<StorageCall<T>> request) {
         CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
         ReconnectingLine.Way way = line.way(deadlineNanos);
         if (way.refusal() != null) {
@@ -65,7 +132,7 @@ final class SimulatedStorage implements Storage {
         giveUpAt(through, call, way.leftNanos(), () -> answer.complete(Outcome.unknown("no answer in time")));
         through.toServer(what, () -> {
             Storage there = through.server().services().storage();
-            var _ = request.apply(there, way.deadlineThere())
+            var _ = there.call(request.apply(way.deadlineThere()))
                     .whenComplete((outcome, failure) -> through.toClient(what + " answered", () -> {
                         if (through.end(call)) {
                             answer.complete(failure == null ? outcome : Outcome.unknown("failed: " + failure));
@@ -84,24 +151,6 @@ final class SimulatedStorage implements Storage {
                             }
                         },
                         leftNanos + GRACE_NANOS);
-    }
-
-    @Override
-    public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-        return call(
-                "read " + TraceText.of(request.key()),
-                request.deadlineNanos(),
-                (there, deadlineNanos) ->
-                        there.read(new Requests.Read(request.placement(), request.key(), deadlineNanos)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-        return call(
-                "apply " + TraceText.of(request.delta()),
-                request.deadlineNanos(),
-                (there, deadlineNanos) -> there.apply(
-                        new Requests.Apply(request.placement(), request.delta(), request.requestId(), deadlineNanos)));
     }
 
     @Override
@@ -142,49 +191,6 @@ final class SimulatedStorage implements Storage {
                 }
             });
         }
-    }
-
-    @Override
-    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
-        long sentWithNanos = request.deadlineNanos() - client.clock().monotonicNanos();
-        return call(
-                request.step().getClass().getSimpleName() + " " + TraceText.of(request.key()) + " " + request.ballot(),
-                request.deadlineNanos(),
-                (there, deadlineNanos) -> {
-                    // As on a real stream, the time in transit counts.
-                    long leftNanos = request.deadlineNanos() - client.clock().monotonicNanos();
-                    return there.paxos(new PaxosCall(
-                            request.placement(),
-                            request.key(),
-                            request.ballot(),
-                            request.step(),
-                            deadlineNanos - sentWithNanos + leftNanos));
-                });
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> dueGroups() {
-        return call("due groups", inCallTime(), (there, deadlineNanos) -> there.dueGroups());
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-        return call("changes", inCallTime(), (there, deadlineNanos) -> there.changes(request));
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowPage>> scan(Requests.Scan request) {
-        return call(
-                "scan",
-                request.deadlineNanos(),
-                (there, deadlineNanos) -> there.scan(new Requests.Scan(
-                        request.placement(),
-                        request.after(),
-                        request.prefix(),
-                        request.limit(),
-                        request.partitions(),
-                        deadlineNanos,
-                        request.range())));
     }
 
     @Override
@@ -233,79 +239,6 @@ final class SimulatedStorage implements Storage {
                     }));
         });
         return taken;
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
-        return call("clocks", inCallTime(), (there, deadlineNanos) -> there.clocks(partitions));
-    }
-
-    @Override
-    public CompletionStage<Outcome<AssignmentAck>> assume(Assignment mandate) {
-        return call("assume", inCallTime(), (there, deadlineNanos) -> there.assume(mandate));
-    }
-
-    @Override
-    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-        return call("absorb", inCallTime(), (there, deadlineNanos) -> there.absorb(message));
-    }
-
-    @Override
-    public CompletionStage<Outcome<Digests>> digest(Requests.Digest request) {
-        return call(
-                "digest",
-                request.deadlineNanos(),
-                (there, deadlineNanos) -> there.digest(new Requests.Digest(
-                        request.placement(),
-                        request.partition(),
-                        request.common(),
-                        request.after(),
-                        request.ends(),
-                        request.rowsPerRange(),
-                        request.liveAtMillis(),
-                        deadlineNanos)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> damaged() {
-        return call("damaged", inCallTime(), (there, deadlineNanos) -> there.damaged());
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowRepair>> mend(Requests.Mend request) {
-        return call(
-                "mend " + TraceText.of(request.key()),
-                request.deadlineNanos(),
-                (there, deadlineNanos) -> there.mend(new Requests.Mend(
-                        request.placement(), request.key(), request.row(), request.acceptsLoss(), deadlineNanos)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
-        return call(
-                "keep for node " + request.node() + " " + TraceText.of(request.delta()),
-                request.deadlineNanos(),
-                (there, deadlineNanos) -> there.keepHint(new Requests.KeepHint(
-                        request.registration(), request.node(), request.delta(), request.requestId(), deadlineNanos)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<HintPage>> nextHints(Requests.NextHints request) {
-        return call("hints", inCallTime(), (there, deadlineNanos) -> there.nextHints(request));
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageUse>> usage() {
-        return call("usage", inCallTime(), (there, deadlineNanos) -> there.usage());
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageDescription>> describe() {
-        return call("describe", inCallTime(), (there, deadlineNanos) -> there.describe());
-    }
-
-    private long inCallTime() {
-        return client.clock().monotonicNanos() + CALL_NANOS;
     }
 
     @Override

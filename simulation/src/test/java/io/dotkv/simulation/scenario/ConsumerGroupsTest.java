@@ -14,17 +14,15 @@ import io.dotkv.replication.feed.GroupUser;
 import io.dotkv.replication.feed.Watch;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.ForwardingStorage;
-import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PaxosCall;
-import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,12 +41,10 @@ class ConsumerGroupsTest {
             SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage storage) {
-                    return new ForwardingStorage(storage) {
-                        @Override
-                        public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
-                            return isPaxosSilent ? new CompletableFuture<>() : real.paxos(call);
-                        }
-                    };
+                    return new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
+                        PaxosCall call = request.call();
+                        return isPaxosSilent ? new CompletableFuture<>() : storage.call(new Requests.Paxos(call));
+                    });
                 }
             }));
     private final ScriptedNode n1 = c.node("n1");

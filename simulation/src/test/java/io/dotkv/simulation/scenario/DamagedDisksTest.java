@@ -154,7 +154,7 @@ class DamagedDisksTest {
 
     private Row row(ScriptedNode node, String key) {
         Outcome<Row> outcome =
-                c.await(node.machine().storage().read(new Requests.Read(1, Key.of(key), Long.MAX_VALUE)));
+                c.await(node.machine().storage().call(new Requests.Read(1, Key.of(key), Long.MAX_VALUE)));
         assertThat(outcome).as("the row of %s at %s", key, node.id()).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<Row>) outcome).value();
     }
@@ -249,7 +249,7 @@ class DamagedDisksTest {
         start();
         ScriptedNode cyd = c.node("n3");
         restart(cyd, () -> flip(cyd));
-        assertThat(c.await(cyd.machine().storage().read(new Requests.Read(1, Key.of(CART), Long.MAX_VALUE))))
+        assertThat(c.await(cyd.machine().storage().call(new Requests.Read(1, Key.of(CART), Long.MAX_VALUE))))
                 .isInstanceOf(Outcome.Refused.class);
         settle();
         assertThat(row(cyd, CART).leaves()).isEqualTo(row(c.node("n1"), CART).leaves());
@@ -373,7 +373,7 @@ class DamagedDisksTest {
     }
 
     private DotSet clockOf(ScriptedNode node) {
-        Outcome<List<PartitionClock>> clocks = c.await(node.machine().storage().clocks(Set.of()));
+        Outcome<List<PartitionClock>> clocks = c.await(node.machine().storage().call(new Requests.Clocks(Set.of())));
         return ((Outcome.Done<List<PartitionClock>>) clocks)
                 .value().stream().map(PartitionClock::clock).reduce(DotSet.EMPTY, DotSet::union);
     }

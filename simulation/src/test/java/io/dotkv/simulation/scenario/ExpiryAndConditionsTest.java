@@ -21,6 +21,7 @@ import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageUse;
 import java.util.List;
 import java.util.Locale;
@@ -143,7 +144,7 @@ class ExpiryAndConditionsTest {
             if (session >= 360 && session % 120 == 0) {
                 assertThat(n1.rows(Bytes.EMPTY)).hasSizeBetween(179, 184);
                 bytes.accept(((Outcome.Done<StorageUse>)
-                                c.await(n1.machine().storage().usage()))
+                                c.await(n1.machine().storage().call(new Requests.Usage())))
                         .value().partitions().values().stream()
                                 .mapToLong(StorageUse.Partition::bytes)
                                 .sum());

@@ -13,8 +13,8 @@ import io.dotkv.replication.feed.FeedBatch;
 import io.dotkv.replication.feed.Watch;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
@@ -37,18 +37,14 @@ class FeedGapsTest {
             SimulatedCluster.of(ScriptedConsumer.withHistory().with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage storage) {
-                    return new ForwardingStorage(storage) {
-                        @Override
-                        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                            return losesDeltas ? lost() : real.apply(request);
-                        }
+                    return new TamperedStorage(storage) {
 
                         @Override
                         public CompletionStage<Outcome<Integer>> pull(
                                 Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
                             return losesPulls ? lost() : real.pull(request, taker);
                         }
-                    };
+                    }.on(Requests.Apply.class, request -> losesDeltas ? lost() : storage.call(request));
                 }
             }));
     private final ScriptedNode n1 = c.node("n1");

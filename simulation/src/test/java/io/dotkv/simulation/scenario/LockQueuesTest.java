@@ -14,16 +14,14 @@ import io.dotkv.replication.strict.Locks;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.ForwardingStorage;
-import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.PaxosCall;
-import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,21 +60,19 @@ class LockQueuesTest {
 
     /** An old replica takes a call that waits for a read. */
     private Storage counting(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
-                calls++;
-                return real.paxos(
-                        areReplicasOld && call.step() instanceof PaxosCall.Await
-                                ? new PaxosCall(
-                                        call.placement(),
-                                        call.key(),
-                                        call.ballot(),
-                                        new PaxosCall.Prepare(),
-                                        call.deadlineNanos())
-                                : call);
-            }
-        };
+        return new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
+            PaxosCall call = request.call();
+            calls++;
+            return storage.call(new Requests.Paxos(
+                    areReplicasOld && call.step() instanceof PaxosCall.Await
+                            ? new PaxosCall(
+                                    call.placement(),
+                                    call.key(),
+                                    call.ballot(),
+                                    new PaxosCall.Prepare(),
+                                    call.deadlineNanos())
+                            : call));
+        });
     }
 
     private String grant(long ttlMillis) {

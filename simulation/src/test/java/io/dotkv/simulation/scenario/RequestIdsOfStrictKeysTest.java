@@ -15,15 +15,15 @@ import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PaxosCall;
-import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.ReceiptPages;
 import io.dotkv.storage.api.strict.Transaction;
@@ -66,15 +66,13 @@ class RequestIdsOfStrictKeysTest {
     }
 
     private Storage perhapsOld(Storage storage) {
-        return new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
-                return hasOldMember && call.step() instanceof PaxosCall.Probe
-                        ? CompletableFuture.completedFuture(
-                                Outcome.refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, "no step")))
-                        : real.paxos(call);
-            }
-        };
+        return new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
+            PaxosCall call = request.call();
+            return hasOldMember && call.step() instanceof PaxosCall.Probe
+                    ? CompletableFuture.completedFuture(
+                            Outcome.refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, "no step")))
+                    : storage.call(new Requests.Paxos(call));
+        });
     }
 
     private void replaceN3(boolean isOld) {

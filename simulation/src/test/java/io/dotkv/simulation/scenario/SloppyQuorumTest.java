@@ -12,6 +12,7 @@ import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageDescription;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class SloppyQuorumTest {
 
     private static boolean keepsHints(SimulatedCluster c, ScriptedNode node) {
         return node.machine().isUp()
-                && c.await(node.machine().storage().describe())
+                && c.await(node.machine().storage().call(new Requests.Describe()))
                         instanceof Outcome.Done<StorageDescription>(StorageDescription description)
                 && !description.hints().kept().isEmpty();
     }

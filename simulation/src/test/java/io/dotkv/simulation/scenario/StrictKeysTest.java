@@ -17,6 +17,7 @@ import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.workload.WorkloadFaults;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PartitionBallot;
@@ -59,7 +60,8 @@ class StrictKeysTest {
     private static PaxosReply call(SimulatedCluster c, ScriptedNode node, PartitionBallot ballot, PaxosCall.Step step) {
         return ((Outcome.Done<PaxosReply>) c.await(node.machine()
                         .storage()
-                        .paxos(new PaxosCall(c.layout().version(), ROW, ballot, step, node.deadlineNanos()))))
+                        .call(new Requests.Paxos(
+                                new PaxosCall(c.layout().version(), ROW, ballot, step, node.deadlineNanos())))))
                 .value();
     }
 

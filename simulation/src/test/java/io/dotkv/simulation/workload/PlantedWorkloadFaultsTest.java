@@ -14,6 +14,7 @@ import io.dotkv.kernel.testkit.PlantedSeeds;
 import io.dotkv.simulation.Run;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -50,7 +51,7 @@ class PlantedWorkloadFaultsTest {
                         STRICT,
                         () -> instead(
                                 PaxosCall.Accept.class,
-                                (real, call, step) -> real.paxos(call)
+                                (real, call, step) -> real.call(new Requests.Paxos(call))
                                         .thenApply(outcome ->
                                                 outcome.map(reply -> new PaxosReply.Accepted(call.ballot()))))),
                 new Planted(
@@ -58,13 +59,15 @@ class PlantedWorkloadFaultsTest {
                         STRICT,
                         () -> instead(
                                 PaxosCall.Accept.class,
-                                (real, call, step) -> real.paxos(with(
-                                        call, call.ballot(), new PaxosCall.Accept(Row.EMPTY, step.deletedVersion()))))),
+                                (real, call, step) -> real.call(new Requests.Paxos(with(
+                                        call,
+                                        call.ballot(),
+                                        new PaxosCall.Accept(Row.EMPTY, step.deletedVersion())))))),
                 new Planted(
                         "accepts are not waited for",
                         STRICT,
                         () -> instead(PaxosCall.Accept.class, (real, call, step) -> {
-                            var _ = real.paxos(call);
+                            var _ = real.call(new Requests.Paxos(call));
                             return reply(new PaxosReply.Accepted(call.ballot()));
                         })),
                 new Planted(
@@ -72,12 +75,12 @@ class PlantedWorkloadFaultsTest {
                         STRICT,
                         () -> instead(
                                 PaxosCall.Prepare.class,
-                                (real, call, step) -> real.paxos(with(
+                                (real, call, step) -> real.call(new Requests.Paxos(with(
                                                 call,
                                                 call.ballot().equals(PartitionBallot.NONE)
                                                         ? PartitionBallot.NONE
                                                         : PartitionBallot.floor(1),
-                                                step))
+                                                step)))
                                         .thenApply(outcome -> outcome.map(PaxosReply.Promised.class::cast)
                                                 .map(p -> new PaxosReply.Promised(
                                                         p.ballot().max(call.ballot()),

@@ -7,10 +7,10 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
 import io.dotkv.storage.api.Assignment;
-import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
@@ -53,14 +54,12 @@ public final class WorkloadFaults {
     }
 
     static <S extends PaxosCall.Step> FaultHooks instead(Class<S> kind, Instead<S> instead) {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
-                return kind.isInstance(call.step())
-                        ? instead.call(real, call, kind.cast(call.step()))
-                        : real.paxos(call);
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
+            PaxosCall call = request.call();
+            return kind.isInstance(call.step())
+                    ? instead.call(storage, call, kind.cast(call.step()))
+                    : storage.call(new Requests.Paxos(call));
+        }));
     }
 
     static PaxosCall with(PaxosCall call, PartitionBallot ballot, PaxosCall.Step step) {
@@ -75,7 +74,7 @@ public final class WorkloadFaults {
     static FaultHooks promises(BiFunction<PaxosCall, PaxosReply.Promised, PaxosReply> change) {
         return instead(
                 PaxosCall.Prepare.class,
-                (real, call, step) -> real.paxos(call)
+                (real, call, step) -> real.call(new Requests.Paxos(call))
                         .thenApply(outcome -> outcome.map(reply -> change.apply(call, (PaxosReply.Promised) reply))));
     }
 
@@ -86,7 +85,7 @@ public final class WorkloadFaults {
             UnaryOperator<List<PaxosReply.Promised>> promises) {
         return instead(
                 PaxosCall.Propose.class,
-                (real, call, step) -> real.paxos(with(
+                (real, call, step) -> real.call(new Requests.Paxos(with(
                         call,
                         call.ballot(),
                         new PaxosCall.Propose(
@@ -94,36 +93,33 @@ public final class WorkloadFaults {
                                 step.partitionPlacement(),
                                 transaction.apply(step.transaction()),
                                 id.apply(step.id()),
-                                promises.apply(step.promises())))));
+                                promises.apply(step.promises()))))));
     }
 
     /** Changes the pages of feeds. */
     static FaultHooks pages(UnaryOperator<FeedPage> change) {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-                return real.changes(request)
-                        .thenApply(outcome ->
-                                outcome.map(pages -> pages.stream().map(change).toList()));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage)
+                .on(
+                        Requests.Changes.class,
+                        request -> storage.call(request)
+                                .thenApply(outcome -> outcome.map(
+                                        pages -> pages.stream().map(change).toList()))));
     }
 
     /** A consumer of events takes those behind a gap for events of other keys. It gets them when the gap closes. */
     static FaultHooks gapsAreNotWaitedFor() {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-                return request.filter().mode() == FeedFilter.Mode.STATES
-                        ? real.changes(request)
-                        : real.changes(request)
-                                .thenCombine(
-                                        real.clocks(request.positions().keySet()),
-                                        (outcome, clocks) -> outcome.map(pages -> pages.stream()
-                                                .map(page -> passingGaps(page, clocks))
-                                                .toList()));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage)
+                .on(
+                        Requests.Changes.class,
+                        request -> request.filter().mode() == FeedFilter.Mode.STATES
+                                ? storage.call(request)
+                                : storage.call(request)
+                                        .thenCombine(
+                                                storage.call(new Requests.Clocks(
+                                                        request.positions().keySet())),
+                                                (outcome, clocks) -> outcome.map(pages -> pages.stream()
+                                                        .map(page -> passingGaps(page, clocks))
+                                                        .toList()))));
     }
 
     private static FeedPage passingGaps(FeedPage page, Outcome<List<PartitionClock>> outcome) {
@@ -139,34 +135,29 @@ public final class WorkloadFaults {
     }
 
     static FaultHooks causalOrderIsIgnored() {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-                return real.changes(
-                        request.filter().mode() == FeedFilter.Mode.STATES
-                                ? request
-                                : new Requests.Changes(
-                                        new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false),
-                                        request.positions()));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage)
+                .on(
+                        Requests.Changes.class,
+                        request -> storage.call(
+                                request.filter().mode() == FeedFilter.Mode.STATES
+                                        ? request
+                                        : new Requests.Changes(
+                                                new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false),
+                                                request.positions()))));
     }
 
     /** Replicas that get a value from another keep it so much longer. */
     static FaultHooks expiryIsShifted(long millis) {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                long expiry = request.delta().leaves().stream()
-                        .mapToLong(Leaf::expiresMillis)
-                        .sum();
-                return real.apply(new Requests.Apply(
-                        request.placement(),
-                        request.delta().expiringAt(expiry == 0 ? 0 : expiry + millis),
-                        request.requestId(),
-                        request.deadlineNanos()));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage).on(Requests.Apply.class, request -> {
+            long expiry = request.delta().leaves().stream()
+                    .mapToLong(Leaf::expiresMillis)
+                    .sum();
+            return storage.call(new Requests.Apply(
+                    request.placement(),
+                    request.delta().expiringAt(expiry == 0 ? 0 : expiry + millis),
+                    request.requestId(),
+                    request.deadlineNanos()));
+        }));
     }
 
     /** Each renewal writes its values again. */
@@ -191,20 +182,17 @@ public final class WorkloadFaults {
 
     /** Replicas confirm the renewals of others, and keep the expiry that they have. */
     static FaultHooks renewalsAreIgnored() {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-                Delta delta = request.delta();
-                List<Leaf> leaves = delta.leaves().stream()
-                        .map(leaf -> leaf.renewal() == null ? leaf : leaf.expiring(1, null))
-                        .toList();
-                return real.apply(new Requests.Apply(
-                        request.placement(),
-                        new Delta(delta.key(), leaves, delta.context(), delta.events(), delta.history()),
-                        request.requestId(),
-                        request.deadlineNanos()));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage).on(Requests.Apply.class, request -> {
+            Delta delta = request.delta();
+            List<Leaf> leaves = delta.leaves().stream()
+                    .map(leaf -> leaf.renewal() == null ? leaf : leaf.expiring(1, null))
+                    .toList();
+            return storage.call(new Requests.Apply(
+                    request.placement(),
+                    new Delta(delta.key(), leaves, delta.context(), delta.events(), delta.history()),
+                    request.requestId(),
+                    request.deadlineNanos()));
+        }));
     }
 
     /** A read takes the row of the first replica that answers for the rows of all. */
@@ -217,48 +205,48 @@ public final class WorkloadFaults {
 
     /** A restart forgets all promises. */
     public static FaultHooks bootsHaveNoFloor() {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            private boolean hasBoot;
+        return inCalls(WorkloadFaults::withoutFloor);
+    }
 
-            @Override
-            public CompletionStage<Outcome<AssignmentAck>> assume(Assignment a) {
-                Retirements told = hasBoot ? a.retirements() : a.retirements().at(0);
-                hasBoot = a.boot() > 0;
-                return real.assume(new Assignment(
-                        a.clusterId(),
-                        a.node(),
-                        a.nodeNumber(),
-                        a.boot(),
-                        a.formerLife(),
-                        a.placement(),
-                        a.partitions(),
-                        a.held(),
-                        a.handedOver(),
-                        told));
-            }
+    private static Storage withoutFloor(Storage storage) {
+        AtomicBoolean hasBoot = new AtomicBoolean();
+        return new TamperedStorage(storage).on(Requests.Assume.class, request -> {
+            Assignment a = request.assignment();
+            Retirements told = hasBoot.getAndSet(a.boot() > 0)
+                    ? a.retirements()
+                    : a.retirements().at(0);
+            return storage.call(new Requests.Assume(new Assignment(
+                    a.clusterId(),
+                    a.node(),
+                    a.nodeNumber(),
+                    a.boot(),
+                    a.formerLife(),
+                    a.placement(),
+                    a.partitions(),
+                    a.held(),
+                    a.handedOver(),
+                    told)));
         });
     }
 
     /** A replica that has lost its disk votes again while proposals that it had confirmed are still on their way. */
     public static FaultHooks donorsKeepTheirBallots() {
-        return inCalls(storage -> new ForwardingStorage(storage) {
-            @Override
-            public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
-                return real.clocks(partitions)
-                        .thenApply(outcome -> outcome.map(clocks -> clocks.stream()
-                                .map(c -> new PartitionClock(
-                                        c.partition(),
-                                        c.clock(),
-                                        c.replica(),
-                                        c.voting(),
-                                        c.promises(),
-                                        c.unnamed(),
-                                        c.placement(),
-                                        c.resume(),
-                                        0))
-                                .toList()));
-            }
-        });
+        return inCalls(storage -> new TamperedStorage(storage).on(Requests.Clocks.class, request -> {
+            Set<PartitionId> partitions = request.partitions();
+            return storage.call(new Requests.Clocks(partitions))
+                    .thenApply(outcome -> outcome.map(clocks -> clocks.stream()
+                            .map(c -> new PartitionClock(
+                                    c.partition(),
+                                    c.clock(),
+                                    c.replica(),
+                                    c.voting(),
+                                    c.promises(),
+                                    c.unnamed(),
+                                    c.placement(),
+                                    c.resume(),
+                                    0))
+                            .toList()));
+        }));
     }
 
     /** Rows are removed although only a majority has told its events. */
@@ -272,6 +260,7 @@ public final class WorkloadFaults {
     public static FaultHooks deletedVersionsAreForgotten() {
         return instead(
                 PaxosCall.Accept.class,
-                (real, call, step) -> real.paxos(with(call, call.ballot(), new PaxosCall.Accept(step.row(), 0))));
+                (real, call, step) ->
+                        real.call(new Requests.Paxos(with(call, call.ballot(), new PaxosCall.Accept(step.row(), 0)))));
     }
 }

@@ -7,7 +7,10 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.feed.FeedFilter;
+import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.FeedPosition;
+import io.dotkv.storage.api.strict.PaxosCall;
+import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,8 +23,15 @@ import java.util.SortedMap;
 public final class Requests {
     private Requests() {}
 
-    /** Reads the row of a key. */
-    public record Read(long placement, Key key, long deadlineNanos) {}
+    /**
+     * Assigns the storage to a node of a cluster, with the partitions that it holds. Idempotent; called before anything
+     * else and after every change of the layout. An assignment with a boot number makes that boot durable; before the
+     * first one the storage serves reads and applies, and coordinates no writes.
+     */
+    public record Assume(Assignment assignment) implements StorageCall<AssignmentAck> {}
+
+    /** Reads the row of a key as this replica exports it; a row without leaves when nothing is there. */
+    public record Read(long placement, Key key, long deadlineNanos) implements StorageCall.Timed<Row> {}
 
     /**
      * Changes a key.
@@ -52,11 +62,12 @@ public final class Requests {
     }
 
     /**
-     * Applies a delta of another replica.
+     * Applies a delta of another replica. The answer is the replica's placement number.
      *
      * @param requestId the id of the mutation that made the delta; empty for a repair
      */
-    public record Apply(long placement, Delta delta, String requestId, long deadlineNanos) {}
+    public record Apply(long placement, Delta delta, String requestId, long deadlineNanos)
+            implements StorageCall.Timed<Long> {}
 
     /**
      * Reads a page of rows in byte order of the key. It skips reserved keys, unless the prefix is reserved.
@@ -75,7 +86,8 @@ public final class Requests {
             int limit,
             Set<PartitionId> partitions,
             long deadlineNanos,
-            ScanRange range) {
+            ScanRange range)
+            implements StorageCall.Timed<RowPage> {
         /** An ascending scan without bounds. */
         public Scan(
                 long placement, Bytes after, Bytes prefix, int limit, Set<PartitionId> partitions, long deadlineNanos) {
@@ -112,12 +124,13 @@ public final class Requests {
         }
     }
 
-    /** Asks for the changes behind these positions. */
-    public record Changes(FeedFilter filter, SortedMap<PartitionId, FeedPosition> positions) {}
+    /** Asks for the changes behind these positions, of as many partitions as fit into an answer and vote here. */
+    public record Changes(FeedFilter filter, SortedMap<PartitionId, FeedPosition> positions)
+            implements StorageCall<List<FeedPage>> {}
 
     /**
-     * Asks for digests of consecutive ranges of a partition's keys. A range ends after so many rows, and at each of the
-     * ends; the last may end earlier, when the answer has become large.
+     * Asks for digests of consecutive ranges of a partition's keys, from one snapshot. A range ends after so many rows,
+     * and at each of the ends; the last may end earlier, when the answer has become large.
      *
      * @param common only leaves with these dots count: what the replicas to be compared all cover
      * @param after keys after this one only; empty to begin with the first
@@ -134,7 +147,8 @@ public final class Requests {
             List<Bytes> ends,
             int rowsPerRange,
             long liveAtMillis,
-            long deadlineNanos) {
+            long deadlineNanos)
+            implements StorageCall.Timed<Digests> {
         /** At most so many ends. */
         public static final int MOST_ENDS = 4_000;
 
@@ -156,14 +170,15 @@ public final class Requests {
     }
 
     /**
-     * Keeps a write for a replica on another node.
+     * Keeps a write for a replica on another node, which cannot be reached. The answer is how many writes are kept.
      *
      * @param registration since which version of the agreed state the storage's node keeps writes for others, as far as
      *     the caller knows
      * @param node the number of the node that the write is for
      * @param requestId the id of the mutation that made the delta
      */
-    public record KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos) {}
+    public record KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos)
+            implements StorageCall.Timed<Long> {}
 
     /**
      * Asks for writes that are kept for a node.
@@ -172,7 +187,7 @@ public final class Requests {
      * @param node the number of the node that they are for
      * @param delivered ids of hints for that node, which are deleted
      */
-    public record NextHints(long closed, int node, List<Long> delivered) {
+    public record NextHints(long closed, int node, List<Long> delivered) implements StorageCall<HintPage> {
         public NextHints {
             delivered = List.copyOf(delivered);
         }
@@ -184,5 +199,29 @@ public final class Requests {
      * @param row the join of what other replicas export of the key
      * @param acceptsLoss whether to replace it although it may hold an event that none of them has
      */
-    public record Mend(long placement, Key key, Row row, boolean acceptsLoss, long deadlineNanos) {}
+    public record Mend(long placement, Key key, Row row, boolean acceptsLoss, long deadlineNanos)
+            implements StorageCall.Timed<RowRepair> {}
+
+    /** A step of the protocol for strict keys. */
+    public record Paxos(PaxosCall call) implements StorageCall<PaxosReply> {}
+
+    /**
+     * Takes some of the rows of strict keys in which something expires, or which can go. Those that stay come again.
+     */
+    public record DueGroups() implements StorageCall<List<Key>> {}
+
+    /** Asks for the durable clocks of these partitions, or of all held ones when none are named. */
+    public record Clocks(Set<PartitionId> partitions) implements StorageCall<List<PartitionClock>> {}
+
+    /** Takes one message of a pull from another replica. The answer is the number of news. */
+    public record Absorb(PullMessage message) implements StorageCall<Integer> {}
+
+    /** Asks for the keys whose rows are known to be damaged and wait to be replaced, a thousand at most. */
+    public record Damaged() implements StorageCall<List<Key>> {}
+
+    /** Asks how much space the storage uses and has. */
+    public record Usage() implements StorageCall<StorageUse> {}
+
+    /** Asks what the storage is and holds. */
+    public record Describe() implements StorageCall<StorageDescription> {}
 }

@@ -1,17 +1,24 @@
 package io.dotkv.storage.grpc;
 
+import com.google.protobuf.Message;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.proto.storage.v1.Refusal;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.grpc.codec.StorageStatus;
+import io.dotkv.wire.UnaryReply;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,22 +29,35 @@ final class Answering {
 
     private Answering() {}
 
-    /** Decodes a request and begins the call. */
-    @FunctionalInterface
-    interface Begin<T> {
-        CompletionStage<Outcome<T>> begin() throws MalformedException;
+    /**
+     * The handler of an rpc.
+     *
+     * @param call decodes a request and begins the call
+     * @param done makes the response to a request that was done
+     */
+    static <Q, M, T> ServerMethodDefinition<Q, M> of(
+            MethodDescriptor<Q, M> method,
+            UnaryReply.Decode<Q, CompletionStage<Outcome<T>>> call,
+            BiFunction<Q, T, M> done) {
+        return ServerMethodDefinition.create(
+                method,
+                ServerCalls.asyncUnaryCall((request, observer) -> begin(observer, request, call, outcome -> {
+                    switch (outcome) {
+                        case Outcome.Done<T>(T value) -> send(observer, done.apply(request, value));
+                        case Outcome.Refused<T>(Refusal refusal) -> refuse(method, observer, refusal);
+                        case Outcome.Unknown<T>(String reason) -> observer.onError(StorageStatus.unknown(reason));
+                    }
+                })));
     }
 
-    /**
-     * Begins a call and answers when it has ended.
-     *
-     * @param refused makes the response of a refusal; null when the response has no room for one
-     */
-    public static <T, M> void begin(
-            StreamObserver<M> observer, Begin<T> call, Function<T, M> done, @Nullable Function<Refusal, M> refused) {
+    private static <Q, T> void begin(
+            StreamObserver<?> observer,
+            Q request,
+            UnaryReply.Decode<Q, CompletionStage<Outcome<T>>> call,
+            Consumer<Outcome<T>> answer) {
         AtomicBoolean cancelled = new AtomicBoolean();
         AtomicReference<@Nullable CompletionStage<?>> begun = new AtomicReference<>();
-        if (observer instanceof ServerCallStreamObserver<M> serverCall) {
+        if (observer instanceof ServerCallStreamObserver<?> serverCall) {
             // With a handler, an answer to a call that was cancelled is dropped instead of throwing.
             serverCall.setOnCancelHandler(() -> {
                 cancelled.set(true);
@@ -45,14 +65,14 @@ final class Answering {
             });
         }
         try {
-            CompletionStage<Outcome<T>> stage = call.begin();
+            CompletionStage<Outcome<T>> stage = call.decode(request);
             begun.set(stage);
             if (cancelled.get()) {
                 giveUp(stage);
             }
             var _ = stage.whenComplete((outcome, failure) -> {
                 if (failure == null) {
-                    answer(observer, outcome, done, refused);
+                    answer.accept(outcome);
                 } else if (!cancelled.get()) {
                     fail(observer, failure);
                 }
@@ -71,22 +91,12 @@ final class Answering {
         }
     }
 
-    private static <T, M> void answer(
-            StreamObserver<M> observer,
-            Outcome<T> outcome,
-            Function<T, M> done,
-            @Nullable Function<Refusal, M> refused) {
-        switch (outcome) {
-            case Outcome.Done<T> result -> send(observer, done.apply(result.value()));
-            case Outcome.Refused<T> result -> {
-                if (refused == null) {
-                    observer.onError(StorageStatus.of(result.refusal()));
-                } else {
-                    send(observer, refused.apply(StorageAnswerCodec.encode(result.refusal())));
-                }
-            }
-            case Outcome.Unknown<T> result -> observer.onError(StorageStatus.unknown(result.reason()));
-        }
+    private static <M> void refuse(MethodDescriptor<?, M> method, StreamObserver<M> observer, Refusal refusal) {
+        PrototypeMarshaller<M> kind = (PrototypeMarshaller<M>) method.getResponseMarshaller();
+        StorageStatus.refusing((Message) Objects.requireNonNull(kind.getMessagePrototype()), refusal)
+                .map(kind.getMessageClass()::cast)
+                .ifPresentOrElse(
+                        response -> send(observer, response), () -> observer.onError(StorageStatus.of(refusal)));
     }
 
     private static <M> void send(StreamObserver<M> observer, M message) {

@@ -1,34 +1,21 @@
 package io.dotkv.storage.grpc;
 
-import io.dotkv.kernel.Key;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
+import com.google.protobuf.Message;
 import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
-import io.dotkv.proto.storage.v1.GetClocksRequest;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
+import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceStub;
 import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
-import io.dotkv.storage.api.Assignment;
-import io.dotkv.storage.api.AssignmentAck;
-import io.dotkv.storage.api.Digests;
-import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.RowPage;
-import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.api.StorageDescription;
-import io.dotkv.storage.api.StorageUse;
-import io.dotkv.storage.api.feed.FeedPage;
-import io.dotkv.storage.api.strict.PaxosCall;
-import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
@@ -48,9 +35,6 @@ import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
 import io.grpc.Context;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -88,8 +72,79 @@ public final class RemoteStorage implements Storage {
     }
 
     @Override
-    public CompletionStage<Outcome<Row>> read(Requests.Read request) {
-        var call = PendingCall.read(request);
+    public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        return switch (call) {
+            case Requests.Read it -> it.answeredBy(streamed(PendingCall.read(it)));
+            case Requests.Apply it -> it.answeredBy(streamed(PendingCall.apply(it)));
+            case Requests.Paxos it -> it.answeredBy(streamed(PendingCall.paxos(it.call())));
+            case Requests.Assume it ->
+                changing(
+                        it,
+                        StorageServiceStub::assume,
+                        StorageRequestCodec.encode(it.assignment()),
+                        response -> StorageAnswerCodec.decode(response.getAssumed()));
+            case Requests.DueGroups it ->
+                reading(
+                        it,
+                        StorageServiceStub::takeDueGroups,
+                        TakeDueGroupsRequest.getDefaultInstance(),
+                        PaxosCodec::decode);
+            case Requests.Changes it ->
+                reading(it, StorageServiceStub::getChanges, FeedCodec.encode(it), FeedCodec::decode);
+            case Requests.Scan it
+            when leftNanos(it.deadlineNanos()) <= 0 ->
+                refused(Refusal.Reason.EXPIRED, "the deadline of the scan had passed before the call");
+            case Requests.Scan it ->
+                reading(
+                        it,
+                        StorageServiceStub::scan,
+                        StorageRequestCodec.encode(it),
+                        response -> StorageAnswerCodec.decode(response.getPage(), it.range()));
+            case Requests.Clocks it ->
+                reading(it, StorageServiceStub::getClocks, PullCodec.encode(it), PullCodec::decode);
+            case Requests.Absorb it ->
+                changing(
+                        it,
+                        StorageServiceStub::absorb,
+                        AbsorbRequest.newBuilder()
+                                .setMessage(PullCodec.encode(it.message()))
+                                .build(),
+                        response -> StorageRequestCodec.notNegative(
+                                "events", response.getAbsorbed().getEvents()));
+            case Requests.Digest it ->
+                reading(
+                        it,
+                        StorageServiceStub::digest,
+                        DamageCodec.encode(it),
+                        response -> DamageCodec.decode(response.getDigests()));
+            case Requests.Damaged it ->
+                reading(
+                        it,
+                        StorageServiceStub::getDamaged,
+                        GetDamagedRequest.getDefaultInstance(),
+                        DamageCodec::decode);
+            case Requests.Mend it ->
+                changing(
+                        it,
+                        StorageServiceStub::mend,
+                        DamageCodec.encode(it),
+                        response -> DamageCodec.decode(response.getMended()));
+            case Requests.KeepHint it ->
+                changing(it, StorageServiceStub::keepHint, HintCodec.encode(it), KeepHintResponse::getKept);
+            case Requests.NextHints it ->
+                changing(it, StorageServiceStub::nextHints, HintCodec.encode(it), HintCodec::decode);
+            case Requests.Usage it ->
+                reading(it, StorageServiceStub::getUsage, GetUsageRequest.getDefaultInstance(), UsageCodec::decode);
+            case Requests.Describe it ->
+                reading(
+                        it,
+                        StorageServiceStub::describe,
+                        DescribeRequest.getDefaultInstance(),
+                        StorageAnswerCodec::decode);
+        };
+    }
+
+    private <T> CompletionStage<Outcome<T>> streamed(PendingCall.Single<?, T> call) {
         link.send(call);
         return call.answer();
     }
@@ -100,197 +155,11 @@ public final class RemoteStorage implements Storage {
     }
 
     @Override
-    public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-        var call = PendingCall.apply(request);
-        link.send(call);
-        return call.answer();
-    }
-
-    @Override
-    public CompletionStage<Outcome<AssignmentAck>> assume(Assignment assignment) {
-        return call(
-                false,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::assume,
-                StorageRequestCodec.encode(assignment),
-                response -> switch (response.getResultCase()) {
-                    case ASSUMED -> Outcome.done(StorageAnswerCodec.decode(response.getAssumed()));
-                    case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-                    case RESULT_NOT_SET -> nothing();
-                });
-    }
-
-    @Override
-    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
-        var call = PendingCall.paxos(request);
-        link.send(call);
-        return call.answer();
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> dueGroups() {
-        return call(
-                true,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::takeDueGroups,
-                TakeDueGroupsRequest.getDefaultInstance(),
-                response -> Outcome.done(PaxosCodec.decode(response)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-        return call(
-                true,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::getChanges,
-                FeedCodec.encode(request),
-                FeedCodec::decode);
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowPage>> scan(Requests.Scan request) {
-        long left = request.deadlineNanos() - ports.clock().monotonicNanos();
-        if (left <= 0) {
-            return CompletableFuture.completedFuture(Outcome.refused(
-                    new Refusal(Refusal.Reason.EXPIRED, 0, "the deadline of the scan had passed before the call")));
-        }
-        return call(
-                true,
-                left,
-                StorageServiceStub::scan,
-                StorageRequestCodec.encode(request),
-                response -> switch (response.getResultCase()) {
-                    case PAGE -> Outcome.done(StorageAnswerCodec.decode(response.getPage(), request.range()));
-                    case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-                    case RESULT_NOT_SET -> nothing();
-                });
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
-        GetClocksRequest request = GetClocksRequest.newBuilder()
-                .addAllPartitions(StorageRequestCodec.numbers(partitions))
-                .build();
-        return call(true, settings.timeouts().call().toNanos(), StorageServiceStub::getClocks, request, response -> {
-            List<PartitionClock> clocks = new ArrayList<>(response.getClocksCount());
-            for (var clock : response.getClocksList()) {
-                clocks.add(PullCodec.decode(clock));
-            }
-            return Outcome.done(List.copyOf(clocks));
-        });
-    }
-
-    @Override
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
         RemotePull pull = new RemotePull(peer, taker, ports, settings.timeouts().idle());
         Context.ROOT.run(() -> stub.pull(PullCodec.encode(request), pull));
         return pull.outcome();
-    }
-
-    @Override
-    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-        AbsorbRequest request =
-                AbsorbRequest.newBuilder().setMessage(PullCodec.encode(message)).build();
-        return call(
-                false,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::absorb,
-                request,
-                response -> switch (response.getResultCase()) {
-                    case ABSORBED ->
-                        Outcome.done(StorageRequestCodec.notNegative(
-                                "events", response.getAbsorbed().getEvents()));
-                    case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-                    case RESULT_NOT_SET -> nothing();
-                });
-    }
-
-    @Override
-    public CompletionStage<Outcome<Digests>> digest(Requests.Digest request) {
-        return call(
-                true,
-                leftOf(request.deadlineNanos()),
-                StorageServiceStub::digest,
-                DamageCodec.encode(request),
-                response -> switch (response.getResultCase()) {
-                    case DIGESTS -> Outcome.done(DamageCodec.decode(response.getDigests()));
-                    case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-                    case RESULT_NOT_SET -> nothing();
-                });
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> damaged() {
-        return call(
-                true,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::getDamaged,
-                GetDamagedRequest.getDefaultInstance(),
-                response -> Outcome.done(DamageCodec.decode(response)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowRepair>> mend(Requests.Mend request) {
-        return call(
-                false,
-                leftOf(request.deadlineNanos()),
-                StorageServiceStub::mend,
-                DamageCodec.encode(request),
-                response -> switch (response.getResultCase()) {
-                    case MENDED -> Outcome.done(DamageCodec.decode(response.getMended()));
-                    case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-                    case RESULT_NOT_SET -> nothing();
-                });
-    }
-
-    /** What is left until a deadline; at least a little, since a call with less is none. */
-    private long leftOf(long deadlineNanos) {
-        return Math.max(1_000_000, deadlineNanos - ports.clock().monotonicNanos());
-    }
-
-    @Override
-    public CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
-        return call(
-                false,
-                leftOf(request.deadlineNanos()),
-                StorageServiceStub::keepHint,
-                HintCodec.encode(request),
-                response -> switch (response.getResultCase()) {
-                    case KEPT -> Outcome.done(response.getKept());
-                    case REFUSAL -> Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-                    case RESULT_NOT_SET -> nothing();
-                });
-    }
-
-    @Override
-    public CompletionStage<Outcome<HintPage>> nextHints(Requests.NextHints request) {
-        return call(
-                false,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::nextHints,
-                HintCodec.encode(request),
-                response -> Outcome.done(HintCodec.decode(response)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageUse>> usage() {
-        return call(
-                true,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::getUsage,
-                GetUsageRequest.getDefaultInstance(),
-                response -> Outcome.done(UsageCodec.decode(response)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageDescription>> describe() {
-        return call(
-                true,
-                settings.timeouts().call().toNanos(),
-                StorageServiceStub::describe,
-                DescribeRequest.getDefaultInstance(),
-                response -> Outcome.done(StorageAnswerCodec.decode(response)));
     }
 
     @Override
@@ -314,24 +183,42 @@ public final class RemoteStorage implements Storage {
         link.close();
     }
 
-    /** @param readOnly whether the rpc changes nothing; one that does is sent only when the stream stands */
-    private <Q, M, T> CompletionStage<Outcome<T>> call(
-            boolean readOnly,
-            long timeoutNanos,
-            Rpc<StorageServiceStub, Q, M> rpc,
-            Q request,
-            UnaryReply.Decode<M, Outcome<T>> decode) {
-        if (!readOnly && !isReachable()) {
-            return CompletableFuture.completedFuture(Outcome.refused(new Refusal(
-                    Refusal.Reason.UNREACHABLE,
-                    0,
-                    "there is no stream to the storage at " + peer + "; nothing was sent")));
-        }
-        return new UnaryReply<M, Outcome<T>>(decode, failure -> StorageStatus.outcome(failure, peer, readOnly))
-                .send(TraceHeaders.inCurrentSpan(stub), timeoutNanos, rpc, request);
+    /** An rpc that changes nothing. */
+    private <R, T, Q, M extends Message> CompletionStage<Outcome<R>> reading(
+            StorageCall<T> call, Rpc<StorageServiceStub, Q, M> rpc, Q request, UnaryReply.Decode<M, T> result) {
+        return call.answeredBy(
+                reply(true, result).send(TraceHeaders.inCurrentSpan(stub), timeoutNanos(call), rpc, request));
     }
 
-    private <T> Outcome<T> nothing() {
-        return Outcome.unknown("the storage at " + peer + " answered neither a result nor a refusal");
+    /** An rpc that changes something. It is sent only when the stream stands. */
+    private <R, T, Q, M extends Message> CompletionStage<Outcome<R>> changing(
+            StorageCall<T> call, Rpc<StorageServiceStub, Q, M> rpc, Q request, UnaryReply.Decode<M, T> result) {
+        if (!isReachable()) {
+            return refused(
+                    Refusal.Reason.UNREACHABLE, "there is no stream to the storage at " + peer + "; nothing was sent");
+        }
+        return call.answeredBy(
+                reply(false, result).send(TraceHeaders.inCurrentSpan(stub), timeoutNanos(call), rpc, request));
+    }
+
+    private <M extends Message, T> UnaryReply<M, Outcome<T>> reply(boolean readOnly, UnaryReply.Decode<M, T> result) {
+        return new UnaryReply<>(
+                response -> StorageStatus.outcome(response, peer, result),
+                failure -> StorageStatus.outcome(failure, peer, readOnly));
+    }
+
+    /** What is left until its deadline, if it has one; at least a little, since a call with less is none. */
+    private long timeoutNanos(StorageCall<?> call) {
+        return call instanceof StorageCall.Timed<?> timed
+                ? Math.max(1_000_000, leftNanos(timed.deadlineNanos()))
+                : settings.timeouts().call().toNanos();
+    }
+
+    private long leftNanos(long deadlineNanos) {
+        return deadlineNanos - ports.clock().monotonicNanos();
+    }
+
+    private static <T> CompletionStage<Outcome<T>> refused(Refusal.Reason reason, String detail) {
+        return CompletableFuture.completedFuture(Outcome.refused(new Refusal(reason, 0, detail)));
     }
 }

@@ -1,51 +1,28 @@
 package io.dotkv.storage.grpc;
 
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.AbsorbResponse;
 import io.dotkv.proto.storage.v1.Absorbed;
 import io.dotkv.proto.storage.v1.Applied;
-import io.dotkv.proto.storage.v1.ApplyRequest;
 import io.dotkv.proto.storage.v1.ApplyResponse;
-import io.dotkv.proto.storage.v1.AssumeRequest;
 import io.dotkv.proto.storage.v1.AssumeResponse;
-import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.DescribeResponse;
-import io.dotkv.proto.storage.v1.DigestRequest;
 import io.dotkv.proto.storage.v1.DigestResponse;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
-import io.dotkv.proto.storage.v1.GetChangesRequest;
-import io.dotkv.proto.storage.v1.GetChangesResponse;
-import io.dotkv.proto.storage.v1.GetClocksRequest;
-import io.dotkv.proto.storage.v1.GetClocksResponse;
-import io.dotkv.proto.storage.v1.GetDamagedRequest;
-import io.dotkv.proto.storage.v1.GetDamagedResponse;
-import io.dotkv.proto.storage.v1.GetUsageRequest;
-import io.dotkv.proto.storage.v1.GetUsageResponse;
-import io.dotkv.proto.storage.v1.KeepHintRequest;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
-import io.dotkv.proto.storage.v1.MendRequest;
 import io.dotkv.proto.storage.v1.MendResponse;
 import io.dotkv.proto.storage.v1.MutateRequest;
 import io.dotkv.proto.storage.v1.MutateResponse;
-import io.dotkv.proto.storage.v1.NextHintsRequest;
-import io.dotkv.proto.storage.v1.NextHintsResponse;
-import io.dotkv.proto.storage.v1.PaxosRequest;
-import io.dotkv.proto.storage.v1.PaxosResponse;
 import io.dotkv.proto.storage.v1.PullRequest;
 import io.dotkv.proto.storage.v1.PullResponse;
-import io.dotkv.proto.storage.v1.ReadRequest;
 import io.dotkv.proto.storage.v1.ReadResponse;
-import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
-import io.dotkv.proto.storage.v1.TakeDueGroupsResponse;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
+import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
@@ -63,16 +40,21 @@ import io.dotkv.storage.grpc.exchange.ExchangeHandler;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.grpc.exchange.MemoryQuotas;
+import io.dotkv.wire.UnaryReply;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
-import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Offers a storage to other processes. Handlers run on the event loop and never block; answers are given by whichever
  * thread the storage answers on, those of the data path in batches by the sender.
  */
-public final class StorageGrpcService extends StorageServiceGrpc.StorageServiceImplBase {
+public final class StorageGrpcService implements BindableService {
     private final Storage storage;
     private final ExchangePorts ports;
     private final ExchangeSettings settings;
@@ -100,111 +82,108 @@ public final class StorageGrpcService extends StorageServiceGrpc.StorageServiceI
     }
 
     @Override
-    public void assume(AssumeRequest request, StreamObserver<AssumeResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.assume(StorageRequestCodec.decode(request)),
-                assumed -> AssumeResponse.newBuilder()
-                        .setAssumed(StorageAnswerCodec.encode(assumed))
-                        .build(),
-                refusal -> AssumeResponse.newBuilder().setRefusal(refusal).build());
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(StorageServiceGrpc.getServiceDescriptor())
+                .addMethod(StorageServiceGrpc.getExchangeMethod(), ServerCalls.asyncBidiStreamingCall(this::exchange))
+                .addMethod(StorageServiceGrpc.getPullMethod(), ServerCalls.asyncServerStreamingCall(this::pull))
+                .addMethod(mutate())
+                .addMethod(rpc(
+                        StorageServiceGrpc.getReadMethod(),
+                        request -> StorageRequestCodec.decode(request, deadline(request.getTimeoutMicros())),
+                        row -> ReadResponse.newBuilder()
+                                .setRow(AlgebraCodec.encode(row))
+                                .build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getApplyMethod(),
+                        request -> StorageRequestCodec.decode(request, deadline(request.getTimeoutMicros())),
+                        placement -> ApplyResponse.newBuilder()
+                                .setApplied(Applied.newBuilder().setPlacement(placement))
+                                .build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getPaxosMethod(),
+                        request -> new Requests.Paxos(PaxosCodec.decode(request, deadline(request.getTimeoutMicros()))),
+                        PaxosCodec::encode))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getAssumeMethod(),
+                        request -> new Requests.Assume(StorageRequestCodec.decode(request)),
+                        assumed -> AssumeResponse.newBuilder()
+                                .setAssumed(StorageAnswerCodec.encode(assumed))
+                                .build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getTakeDueGroupsMethod(), _ -> new Requests.DueGroups(), PaxosCodec::encode))
+                .addMethod(rpc(StorageServiceGrpc.getGetChangesMethod(), FeedCodec::decode, FeedCodec::encode))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getScanMethod(),
+                        request -> StorageRequestCodec.decode(request, deadline(0)),
+                        page -> ScanResponse.newBuilder()
+                                .setPage(StorageAnswerCodec.encode(page))
+                                .build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getGetClocksMethod(),
+                        request -> new Requests.Clocks(StorageRequestCodec.partitions(request.getPartitionsList())),
+                        PullCodec::encode))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getAbsorbMethod(),
+                        request -> new Requests.Absorb(PullCodec.decode(request.getMessage())),
+                        events -> AbsorbResponse.newBuilder()
+                                .setAbsorbed(Absorbed.newBuilder().setEvents(events))
+                                .build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getDigestMethod(),
+                        request -> DamageCodec.decode(request, deadline(0)),
+                        digests -> DigestResponse.newBuilder()
+                                .setDigests(DamageCodec.encode(digests))
+                                .build()))
+                .addMethod(
+                        rpc(StorageServiceGrpc.getGetDamagedMethod(), _ -> new Requests.Damaged(), DamageCodec::encode))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getMendMethod(),
+                        request -> DamageCodec.decode(request, deadline(0)),
+                        mended -> MendResponse.newBuilder()
+                                .setMended(DamageCodec.encode(mended))
+                                .build()))
+                .addMethod(rpc(
+                        StorageServiceGrpc.getKeepHintMethod(),
+                        request -> HintCodec.decode(request, deadline(0)),
+                        kept -> KeepHintResponse.newBuilder().setKept(kept).build()))
+                .addMethod(rpc(StorageServiceGrpc.getNextHintsMethod(), HintCodec::decode, HintCodec::encode))
+                .addMethod(rpc(StorageServiceGrpc.getGetUsageMethod(), _ -> new Requests.Usage(), UsageCodec::encode))
+                .addMethod(rpc(StorageServiceGrpc.getDescribeMethod(), _ -> new Requests.Describe(), this::described))
+                .build();
     }
 
-    @Override
-    public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.read(StorageRequestCodec.decode(request, unaryDeadline(request.getTimeoutMicros()))),
-                row -> ReadResponse.newBuilder()
-                        .setRow(AlgebraCodec.encode(row))
-                        .build(),
-                refusal -> ReadResponse.newBuilder().setRefusal(refusal).build());
+    /** A unary rpc that is one call to the storage. */
+    private <Q, M, T> ServerMethodDefinition<Q, M> rpc(
+            MethodDescriptor<Q, M> method, UnaryReply.Decode<Q, StorageCall<T>> decode, Function<T, M> encode) {
+        return Answering.of(
+                method, request -> storage.call(decode.decode(request)), (_, result) -> encode.apply(result));
     }
 
-    @Override
-    public void mutate(MutateRequest request, StreamObserver<MutateResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> {
+    private ServerMethodDefinition<MutateRequest, MutateResponse> mutate() {
+        return Answering.of(
+                StorageServiceGrpc.getMutateMethod(),
+                request -> {
                     Requests.Mutate mutation =
-                            StorageRequestCodec.decode(request, unaryDeadline(request.getTimeoutMicros()));
+                            StorageRequestCodec.decode(request, deadline(request.getTimeoutMicros()));
                     DurableMutation durable = new DurableMutation(mutation);
                     storage.mutate(mutation, durable);
                     return durable.outcome();
                 },
-                assignment -> MutateResponse.newBuilder()
-                        .setAssigned(StorageAnswerCodec.encode(assignment, request.hasUpdate()))
-                        .build(),
-                refusal -> MutateResponse.newBuilder().setRefusal(refusal).build());
+                (request, write) -> MutateResponse.newBuilder()
+                        .setAssigned(StorageAnswerCodec.encode(write, request.hasUpdate()))
+                        .build());
     }
 
-    @Override
-    public void apply(ApplyRequest request, StreamObserver<ApplyResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.apply(StorageRequestCodec.decode(request, unaryDeadline(request.getTimeoutMicros()))),
-                placement -> ApplyResponse.newBuilder()
-                        .setApplied(Applied.newBuilder().setPlacement(placement))
-                        .build(),
-                refusal -> ApplyResponse.newBuilder().setRefusal(refusal).build());
+    private DescribeResponse described(StorageDescription description) {
+        return StorageAnswerCodec.encode(description).toBuilder()
+                .setVersion(facts.version())
+                .setFormat(facts.format())
+                .putAllSettings(facts.settings())
+                .setMemory(memory.message())
+                .build();
     }
 
-    @Override
-    public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.scan(StorageRequestCodec.decode(request, unaryDeadline(0))),
-                page -> ScanResponse.newBuilder()
-                        .setPage(StorageAnswerCodec.encode(page))
-                        .build(),
-                refusal -> ScanResponse.newBuilder().setRefusal(refusal).build());
-    }
-
-    @Override
-    public void paxos(PaxosRequest request, StreamObserver<PaxosResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.paxos(PaxosCodec.decode(request, unaryDeadline(request.getTimeoutMicros()))),
-                PaxosCodec::encode,
-                null);
-    }
-
-    @Override
-    public void takeDueGroups(TakeDueGroupsRequest request, StreamObserver<TakeDueGroupsResponse> observer) {
-        Answering.begin(observer, storage::dueGroups, PaxosCodec::encode, null);
-    }
-
-    @Override
-    public void getChanges(GetChangesRequest request, StreamObserver<GetChangesResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.changes(FeedCodec.decode(request)),
-                FeedCodec::encode,
-                refusal -> GetChangesResponse.newBuilder().setRefusal(refusal).build());
-    }
-
-    @Override
-    public void getClocks(GetClocksRequest request, StreamObserver<GetClocksResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> {
-                    Set<PartitionId> partitions = StorageRequestCodec.partitions(request.getPartitionsList());
-                    return storage.clocks(partitions);
-                },
-                StorageGrpcService::encodeClocks,
-                null);
-    }
-
-    private static GetClocksResponse encodeClocks(List<PartitionClock> clocks) {
-        GetClocksResponse.Builder response = GetClocksResponse.newBuilder();
-        for (PartitionClock clock : clocks) {
-            response.addClocks(PullCodec.encode(clock));
-        }
-        return response.build();
-    }
-
-    @Override
-    public void pull(PullRequest request, StreamObserver<PullResponse> observer) {
+    private void pull(PullRequest request, StreamObserver<PullResponse> observer) {
         try {
             Requests.Pull pull = PullCodec.decode(request);
             new PullHandler(
@@ -218,86 +197,14 @@ public final class StorageGrpcService extends StorageServiceGrpc.StorageServiceI
         }
     }
 
-    @Override
-    public void absorb(AbsorbRequest request, StreamObserver<AbsorbResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.absorb(PullCodec.decode(request.getMessage())),
-                events -> AbsorbResponse.newBuilder()
-                        .setAbsorbed(Absorbed.newBuilder().setEvents(events))
-                        .build(),
-                refusal -> AbsorbResponse.newBuilder().setRefusal(refusal).build());
-    }
-
-    @Override
-    public void digest(DigestRequest request, StreamObserver<DigestResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.digest(DamageCodec.decode(request, unaryDeadline(0))),
-                digests -> DigestResponse.newBuilder()
-                        .setDigests(DamageCodec.encode(digests))
-                        .build(),
-                refusal -> DigestResponse.newBuilder().setRefusal(refusal).build());
-    }
-
-    @Override
-    public void getDamaged(GetDamagedRequest request, StreamObserver<GetDamagedResponse> observer) {
-        Answering.begin(observer, storage::damaged, DamageCodec::encode, null);
-    }
-
-    @Override
-    public void mend(MendRequest request, StreamObserver<MendResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.mend(DamageCodec.decode(request, unaryDeadline(0))),
-                mended -> MendResponse.newBuilder()
-                        .setMended(DamageCodec.encode(mended))
-                        .build(),
-                refusal -> MendResponse.newBuilder().setRefusal(refusal).build());
-    }
-
-    @Override
-    public void keepHint(KeepHintRequest request, StreamObserver<KeepHintResponse> observer) {
-        Answering.begin(
-                observer,
-                () -> storage.keepHint(HintCodec.decode(request, unaryDeadline(0))),
-                kept -> KeepHintResponse.newBuilder().setKept(kept).build(),
-                refusal -> KeepHintResponse.newBuilder().setRefusal(refusal).build());
-    }
-
-    @Override
-    public void nextHints(NextHintsRequest request, StreamObserver<NextHintsResponse> observer) {
-        Answering.begin(observer, () -> storage.nextHints(HintCodec.decode(request)), HintCodec::encode, null);
-    }
-
-    @Override
-    public void getUsage(GetUsageRequest request, StreamObserver<GetUsageResponse> observer) {
-        Answering.begin(observer, storage::usage, UsageCodec::encode, null);
-    }
-
-    @Override
-    public void describe(DescribeRequest request, StreamObserver<DescribeResponse> observer) {
-        Answering.begin(
-                observer,
-                storage::describe,
-                description -> StorageAnswerCodec.encode(description).toBuilder()
-                        .setVersion(facts.version())
-                        .setFormat(facts.format())
-                        .putAllSettings(facts.settings())
-                        .setMemory(memory.message())
-                        .build(),
-                null);
-    }
-
-    @Override
-    public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
+    StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
         ExchangeHandler handler =
                 new ExchangeHandler(storage, ports, settings, (ServerCallStreamObserver<ExchangeResponse>) observer);
         handler.open();
         return handler;
     }
 
-    private long unaryDeadline(long timeoutMicros) {
+    private long deadline(long timeoutMicros) {
         return limits.unaryDeadline(timeoutMicros, ports.clock().monotonicNanos());
     }
 }

@@ -2,32 +2,23 @@ package io.dotkv.storage.local;
 
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
-import io.dotkv.storage.api.Digests;
-import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.RowPage;
-import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageStatistics;
-import io.dotkv.storage.api.StorageUse;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.feed.FeedPage;
-import io.dotkv.storage.api.strict.PaxosCall;
-import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.watch.FeedReads;
 import io.dotkv.storage.hint.HintStore;
@@ -43,7 +34,6 @@ import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -127,7 +117,35 @@ public final class LocalStorage implements Storage {
     }
 
     @Override
-    public CompletionStage<Outcome<AssignmentAck>> assume(Assignment assignment) {
+    public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        return switch (call) {
+            case Requests.Read it -> it.answeredBy(read(it));
+            case Requests.Apply it -> {
+                copies.request();
+                yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
+            }
+            case Requests.Paxos it -> {
+                copies.request();
+                yield it.answeredBy(unlessClosed(state -> paxos.call(state, it.call())));
+            }
+            case Requests.Assume it -> it.answeredBy(assume(it.assignment()));
+            case Requests.DueGroups it -> it.answeredBy(answer(state -> done(PaxosCalls.dueGroups(state))));
+            case Requests.Changes it -> it.answeredBy(changes(it));
+            case Requests.Scan it -> it.answeredBy(answer(state -> snapshotReads.scan(state, it)));
+            case Requests.Clocks it -> it.answeredBy(answer(state -> done(state.clocks(it.partitions()))));
+            case Requests.Absorb it -> it.answeredBy(absorb(it.message()));
+            case Requests.Digest it -> it.answeredBy(answer(state -> snapshotReads.digest(state, it)));
+            case Requests.Damaged it -> it.answeredBy(done(quarantine.first(DAMAGED_AT_ONCE)));
+            case Requests.Mend it -> it.answeredBy(unlessClosed(state -> writes.mend(state, it)));
+            case Requests.KeepHint it -> it.answeredBy(keepHint(it));
+            case Requests.NextHints it -> it.answeredBy(byReader(_ -> Outcome.done(hints.next(it))));
+            case Requests.Usage it ->
+                it.answeredBy(byReader(state -> Outcome.done(StorageDescriber.usage(state, engine))));
+            case Requests.Describe it -> it.answeredBy(describe());
+        };
+    }
+
+    private CompletionStage<Outcome<AssignmentAck>> assume(Assignment assignment) {
         return readers.answer(() -> {
             try {
                 return assigned.assume(assignment);
@@ -155,8 +173,16 @@ public final class LocalStorage implements Storage {
         return state == null ? refused(UNASSIGNED) : work.apply(state);
     }
 
-    @Override
-    public CompletionStage<Outcome<Row>> read(Requests.Read request) {
+    private <T> CompletionStage<Outcome<T>> unlessClosed(Function<StorageState, CompletionStage<Outcome<T>>> work) {
+        StorageState state = assigned.state();
+        return state != null && closed.get() ? refused(state.stopping()) : answer(work);
+    }
+
+    private <T> CompletionStage<Outcome<T>> byReader(Function<StorageState, Outcome<T>> work) {
+        return answer(state -> readers.answer(() -> work.apply(state)));
+    }
+
+    private CompletionStage<Outcome<Row>> read(Requests.Read request) {
         copies.request();
         return answer(state -> switch (state.find(request.key(), request.placement(), true)) {
             case StorageState.NotTaken(Refusal refusal) -> refused(refusal);
@@ -219,14 +245,7 @@ public final class LocalStorage implements Storage {
         }
     }
 
-    @Override
-    public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-        copies.request();
-        return answer(state -> closed.get() ? refused(state.stopping()) : writes.apply(state, request));
-    }
-
-    @Override
-    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
+    private CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
         return answer(state -> {
             Replica replica = state.replicaOf(message.partition());
             if (replica == null || replica.reading().voting()) {
@@ -239,37 +258,15 @@ public final class LocalStorage implements Storage {
         });
     }
 
-    @Override
-    public CompletionStage<Outcome<RowRepair>> mend(Requests.Mend request) {
-        return answer(state -> closed.get() ? refused(state.stopping()) : writes.mend(state, request));
-    }
-
-    @Override
-    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall call) {
-        copies.request();
-        return answer(state -> closed.get() ? refused(state.stopping()) : paxos.call(state, call));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> dueGroups() {
-        return answer(state -> CompletableFuture.completedFuture(Outcome.done(PaxosCalls.dueGroups(state))));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-        return answer(state -> readers.answer(() -> state.actor() == null
+    private CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
+        return byReader(state -> state.actor() == null
                 ? Outcome.refused(state.withoutBoot())
                 : FeedReads.read(
                         state::replicaOf,
                         engine,
                         quarantine,
                         request,
-                        environment.clock().wallMillis())));
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowPage>> scan(Requests.Scan request) {
-        return answer(state -> snapshotReads.scan(state, request));
+                        environment.clock().wallMillis()));
     }
 
     @Override
@@ -278,24 +275,8 @@ public final class LocalStorage implements Storage {
         return answer(state -> snapshotReads.pull(state, request, copies.sending(request, taker)));
     }
 
-    @Override
-    public CompletionStage<Outcome<Digests>> digest(Requests.Digest request) {
-        return answer(state -> snapshotReads.digest(state, request));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> damaged() {
-        return CompletableFuture.completedFuture(Outcome.done(quarantine.first(DAMAGED_AT_ONCE)));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
-        return answer(state -> CompletableFuture.completedFuture(Outcome.done(state.clocks(partitions))));
-    }
-
-    @Override
-    public CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
-        return answer(state -> readers.answer(() -> {
+    private CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
+        return byReader(state -> {
             if (environment.clock().monotonicNanos() - request.deadlineNanos() > 0) {
                 return Outcome.refused(state.expired());
             }
@@ -310,21 +291,10 @@ public final class LocalStorage implements Storage {
             } catch (EngineException e) {
                 return Outcome.unknown(String.valueOf(e.getMessage()));
             }
-        }));
+        });
     }
 
-    @Override
-    public CompletionStage<Outcome<HintPage>> nextHints(Requests.NextHints request) {
-        return answer(state -> readers.answer(() -> Outcome.done(hints.next(request))));
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageUse>> usage() {
-        return answer(state -> readers.answer(() -> Outcome.done(StorageDescriber.usage(state, engine))));
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageDescription>> describe() {
+    private CompletionStage<Outcome<StorageDescription>> describe() {
         return readers.answer(() -> Outcome.done(StorageDescriber.describe(
                 assigned.state(),
                 engine,
@@ -394,6 +364,10 @@ public final class LocalStorage implements Storage {
         } finally {
             engine.close();
         }
+    }
+
+    private static <T> CompletionStage<Outcome<T>> done(T value) {
+        return CompletableFuture.completedFuture(Outcome.done(value));
     }
 
     private static <T> CompletionStage<Outcome<T>> refused(Refusal refusal) {

@@ -72,7 +72,7 @@ class BadInputTest {
                 }
             });
             assertThat(both.remote.isReachable()).isTrue();
-            var apply = both.remote.apply(Messages.apply(1, System.nanoTime() + 10_000_000_000L));
+            var apply = both.remote.call(Messages.apply(1, System.nanoTime() + 10_000_000_000L));
             assertThat(apply.toCompletableFuture().get(10, TimeUnit.SECONDS)).isEqualTo(Outcome.done(7L));
         }
     }

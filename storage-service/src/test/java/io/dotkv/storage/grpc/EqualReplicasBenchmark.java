@@ -55,7 +55,7 @@ final class EqualReplicasBenchmark {
                 StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
                 new StoragePorts(new SystemClock(), new SeededRandom(1), "boot", new ThreadWorkers(), failure -> {}));
         fill(storage, partitions);
-        List<PartitionClock> clocks = done(storage.clocks(Set.of()));
+        List<PartitionClock> clocks = done(storage.call(new Requests.Clocks(Set.of())));
         Requests.Pull pull = new Requests.Pull(1, 2, clocks);
         int bytes = PullCodec.encode(pull).getSerializedSize();
         try (Loopback both = new Loopback(storage)) {
@@ -93,7 +93,7 @@ final class EqualReplicasBenchmark {
     /** So many events of each of three actors in each partition. */
     private static void fill(LocalStorage storage, int partitions) {
         for (int boot = 0; boot < 2; boot++) {
-            done(storage.assume(new Assignment(
+            done(storage.call(new Requests.Assume(new Assignment(
                     "c".repeat(32),
                     new NodeId("n1"),
                     1,
@@ -103,7 +103,7 @@ final class EqualReplicasBenchmark {
                     partitions,
                     StorageRig.held(partitions, 1, List.of()),
                     List.of(),
-                    Retirements.NONE)));
+                    Retirements.NONE))));
         }
         Partitioning partitioning = new Partitioning(partitions);
         boolean[] filled = new boolean[partitions];
@@ -128,7 +128,7 @@ final class EqualReplicasBenchmark {
             }
             Leaf leaf = new Leaf(events.getLast(), Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.utf8("value"));
             Delta delta = new Delta(key, List.of(leaf), DotSet.upTo(actor, EVENTS), events);
-            done(storage.apply(new Requests.Apply(1, delta, "", System.nanoTime() + TimeUnit.SECONDS.toNanos(60))));
+            done(storage.call(new Requests.Apply(1, delta, "", System.nanoTime() + TimeUnit.SECONDS.toNanos(60))));
         }
     }
 

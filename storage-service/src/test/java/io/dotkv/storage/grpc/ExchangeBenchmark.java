@@ -98,7 +98,7 @@ final class ExchangeBenchmark {
                     HybridTime.ofMillis(counter),
                     payload,
                     new VersionVector(DotSet.upTo(actor, counter)));
-            remote.apply(new Requests.Apply(7, delta, "0123456789abcdef", began + 1_000_000_000L))
+            remote.call(new Requests.Apply(7, delta, "0123456789abcdef", began + 1_000_000_000L))
                     .whenComplete(this::ended);
         }
 

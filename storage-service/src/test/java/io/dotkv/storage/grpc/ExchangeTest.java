@@ -43,12 +43,12 @@ class ExchangeTest {
             Requests.Apply sent = Messages.apply(random);
             Requests.Apply apply =
                     new Requests.Apply(sent.placement(), sent.delta(), sent.requestId(), both.in(SECOND));
-            var applied = both.remote.apply(apply);
+            var applied = both.remote.call(apply);
             var inStorage = both.storage.applies.remove();
             assertThat(inStorage.request()).isEqualTo(apply);
             inStorage.answer().complete(Outcome.done(7L));
             assertThat(applied).isCompletedWithValue(Outcome.done(7L));
-            var read = both.remote.read(new Requests.Read(7, sent.delta().key(), both.in(SECOND)));
+            var read = both.remote.call(new Requests.Read(7, sent.delta().key(), both.in(SECOND)));
             Row row = Samples.row(random);
             both.storage.reads.remove().answer().complete(Outcome.done(row));
             assertThat(read).isCompletedWithValue(Outcome.done(row));
@@ -125,13 +125,13 @@ class ExchangeTest {
     @Test
     void theTimeLeftTravelsAndNotTheDeadline() {
         long now = both.time.monotonicNanos();
-        both.remote.read(Messages.read(now + 1_234_567));
+        both.remote.call(Messages.read(now + 1_234_567));
         assertThat(both.storage.reads.remove().request().deadlineNanos()).isEqualTo(now + 1_234_000);
     }
 
     @Test
     void aCallWhoseTimeIsOverIsRefusedWithoutBeingSent() {
-        var read = both.remote.read(Messages.read(both.time.monotonicNanos()));
+        var read = both.remote.call(Messages.read(both.time.monotonicNanos()));
         assertThat(reasonOf(read)).isEqualTo(Refusal.Reason.EXPIRED);
         assertThat(both.storage.reads).isEmpty();
     }
@@ -139,7 +139,7 @@ class ExchangeTest {
     @Test
     void aCallThatIsNotAnsweredInTimeIsUnknownAndItsLateAnswerIsDropped() {
         var slow = both.read();
-        var patient = both.remote.read(Messages.read(both.in(10 * SECOND)));
+        var patient = both.remote.call(Messages.read(both.in(10 * SECOND)));
         both.time.runFor(SECOND);
         assertThat(slow).isNotDone();
         both.time.runFor(SECOND / 5);

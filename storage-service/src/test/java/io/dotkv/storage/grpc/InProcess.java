@@ -102,7 +102,7 @@ final class InProcess implements AutoCloseable {
 
     /** Calls with a second of time. */
     CompletionStage<Outcome<Row>> read() {
-        return remote.read(Messages.read(in(SECOND)));
+        return remote.call(Messages.read(in(SECOND)));
     }
 
     CompletionStage<Outcome<Long>> apply(long counter) {
@@ -110,7 +110,7 @@ final class InProcess implements AutoCloseable {
     }
 
     CompletionStage<Outcome<Long>> apply(long counter, String value) {
-        return remote.apply(new Requests.Apply(7, Messages.put(counter, value), "", in(SECOND)));
+        return remote.call(new Requests.Apply(7, Messages.put(counter, value), "", in(SECOND)));
     }
 
     Heard mutate(String value) {

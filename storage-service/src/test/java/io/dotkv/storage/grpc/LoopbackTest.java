@@ -79,7 +79,7 @@ class LoopbackTest {
                         long now = System.nanoTime();
                         boolean never = expected % 100 == 4;
                         both.remote
-                                .apply(Messages.apply(expected, now + (never ? TEN_SECONDS / 20 : 2 * TEN_SECONDS)))
+                                .call(Messages.apply(expected, now + (never ? TEN_SECONDS / 20 : 2 * TEN_SECONDS)))
                                 .whenComplete((outcome, failure) -> {
                                     if (outcome != null && outcome.equals(Outcome.done(expected))) {
                                         right.incrementAndGet();
@@ -124,7 +124,7 @@ class LoopbackTest {
         ScriptedStorage storage = new ScriptedStorage();
         try (Loopback both = new Loopback(storage)) {
             for (int round = 0; round < 3; round++) {
-                var read = both.remote.read(Messages.read(System.nanoTime() + TEN_SECONDS));
+                var read = both.remote.call(Messages.read(System.nanoTime() + TEN_SECONDS));
                 Until.isTrue("the read has come in", () -> !storage.reads.isEmpty());
                 storage.reads.clear();
                 both.killServer();

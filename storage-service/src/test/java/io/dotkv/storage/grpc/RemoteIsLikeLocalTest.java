@@ -44,8 +44,9 @@ class RemoteIsLikeLocalTest {
         LocalStorage replica = storage(2);
         try (Loopback both = new Loopback(local);
                 Loopback other = new Loopback(replica)) {
-            assertThat(done(both.remote.assume(mandate(1)))).isEqualTo(done(local.assume(mandate(1))));
-            done(other.remote.assume(mandate(2)));
+            assertThat(done(both.remote.call(new Requests.Assume(mandate(1)))))
+                    .isEqualTo(done(local.call(new Requests.Assume(mandate(1)))));
+            done(other.remote.call(new Requests.Assume(mandate(2))));
             for (int key = 0; key < 200; key++) {
                 put(both.remote, "key " + key, "value " + key);
             }
@@ -53,20 +54,22 @@ class RemoteIsLikeLocalTest {
                 put(both.remote, "key " + key, "new value");
             }
             Requests.Scan scan = new Requests.Scan(0, Bytes.EMPTY, Bytes.EMPTY, 150, Set.of(), soon());
-            assertThat(done(both.remote.scan(scan))).isEqualTo(done(local.scan(scan)));
+            assertThat(done(both.remote.call(scan))).isEqualTo(done(local.call(scan)));
             ScanRange descending = new ScanRange(Bytes.EMPTY, Bytes.EMPTY, true);
             Requests.Scan reverse = new Requests.Scan(0, Bytes.EMPTY, Bytes.EMPTY, 150, Set.of(), soon(), descending);
-            assertThat(done(both.remote.scan(reverse))).isEqualTo(done(local.scan(reverse)));
-            assertThat(done(both.remote.clocks(Set.of()))).isEqualTo(done(local.clocks(Set.of())));
-            assertThat(done(both.remote.describe())).isEqualTo(done(local.describe()));
+            assertThat(done(both.remote.call(reverse))).isEqualTo(done(local.call(reverse)));
+            assertThat(done(both.remote.call(new Requests.Clocks(Set.of()))))
+                    .isEqualTo(done(local.call(new Requests.Clocks(Set.of()))));
+            assertThat(done(both.remote.call(new Requests.Describe())))
+                    .isEqualTo(done(local.call(new Requests.Describe())));
 
-            Requests.Pull pull = new Requests.Pull(1, 2, done(other.remote.clocks(Set.of())));
+            Requests.Pull pull = new Requests.Pull(1, 2, done(other.remote.call(new Requests.Clocks(Set.of()))));
             int messages = done(both.remote.pull(pull, message -> absorbed(other.remote, message)));
             assertThat(messages).isPositive();
             for (int key = 0; key < 200; key++) {
                 Requests.Read read = new Requests.Read(1, Key.of("key " + key), soon());
-                assertThat(done(other.remote.read(read)).leaves())
-                        .isEqualTo(done(local.read(read)).leaves())
+                assertThat(done(other.remote.call(read)).leaves())
+                        .isEqualTo(done(local.call(read)).leaves())
                         .hasSize(1);
             }
         } finally {
@@ -79,7 +82,7 @@ class RemoteIsLikeLocalTest {
     void anUpdateThroughTheWireIsAssignedAsItIsHereAndItsRetryToo() throws Exception {
         LocalStorage local = storage(1);
         try (Loopback wire = new Loopback(local)) {
-            done(wire.remote.assume(mandate(1)));
+            done(wire.remote.call(new Requests.Assume(mandate(1))));
             Seeds.run(200, random -> {
                 Key key = Key.of("key " + random.nextInt(5));
                 Requests.Mutate update = new Requests.Mutate(
@@ -113,7 +116,8 @@ class RemoteIsLikeLocalTest {
     }
 
     private static CompletionStage<?> absorbed(Storage into, PullMessage message) {
-        return into.absorb(message).thenAccept(outcome -> assertThat(outcome).isInstanceOf(Outcome.Done.class));
+        return into.call(new Requests.Absorb(message))
+                .thenAccept(outcome -> assertThat(outcome).isInstanceOf(Outcome.Done.class));
     }
 
     private static void put(Storage storage, String key, String value) {

@@ -1,9 +1,9 @@
 package io.dotkv.storage.grpc;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
-import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
@@ -15,15 +15,12 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageUse;
-import io.dotkv.storage.api.feed.FeedPage;
-import io.dotkv.storage.api.strict.PaxosCall;
-import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -59,11 +56,37 @@ class ScriptedStorage implements Storage {
     volatile int pulled;
     volatile boolean pullGivenUp;
 
-    @Override
-    public CompletionStage<Outcome<Row>> read(Requests.Read request) {
+    CompletionStage<Outcome<Row>> read(Requests.Read request) {
         Waiting<Requests.Read, Row> call = new Waiting<>(request, new CompletableFuture<>());
         reads.add(call);
         return call.answer();
+    }
+
+    @Override
+    public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        return switch (call) {
+            case Requests.Read it -> it.answeredBy(read(it));
+            case Requests.Apply it -> it.answeredBy(apply(it));
+            case Requests.Paxos _ -> throw new UnsupportedOperationException();
+            case Requests.Assume it -> it.answeredBy(noted(it.assignment(), assumed));
+            case Requests.DueGroups it -> it.answeredBy(completedFuture(Outcome.done(List.of())));
+            case Requests.Changes it -> it.answeredBy(completedFuture(Outcome.done(List.of())));
+            case Requests.Scan it -> it.answeredBy(noted(it, page));
+            case Requests.Clocks it -> it.answeredBy(noted(it.partitions(), clocks));
+            case Requests.Absorb it -> it.answeredBy(noted(it.message(), absorbed));
+            case Requests.Digest it -> it.answeredBy(noted(it, digests));
+            case Requests.Damaged it -> it.answeredBy(completedFuture(damaged));
+            case Requests.Mend it -> it.answeredBy(noted(it, mended));
+            case Requests.KeepHint it -> it.answeredBy(noted(it, kept));
+            case Requests.NextHints it -> it.answeredBy(noted(it, hints));
+            case Requests.Usage it -> it.answeredBy(completedFuture(usage));
+            case Requests.Describe it -> it.answeredBy(completedFuture(description));
+        };
+    }
+
+    private <T> CompletionStage<Outcome<T>> noted(Object request, Outcome<T> outcome) {
+        others.add(request);
+        return completedFuture(outcome);
     }
 
     @Override
@@ -71,44 +94,10 @@ class ScriptedStorage implements Storage {
         mutations.add(new Mutation(request, listener));
     }
 
-    @Override
-    public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+    CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
         Waiting<Requests.Apply, Long> call = new Waiting<>(request, new CompletableFuture<>());
         applies.add(call);
         return call.answer();
-    }
-
-    @Override
-    public CompletionStage<Outcome<AssignmentAck>> assume(Assignment mandate) {
-        others.add(mandate);
-        return CompletableFuture.completedFuture(assumed);
-    }
-
-    @Override
-    public CompletionStage<Outcome<PaxosReply>> paxos(PaxosCall request) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> dueGroups() {
-        return CompletableFuture.completedFuture(Outcome.done(List.of()));
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<FeedPage>>> changes(Requests.Changes request) {
-        return CompletableFuture.completedFuture(Outcome.done(List.of()));
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowPage>> scan(Requests.Scan request) {
-        others.add(request);
-        return CompletableFuture.completedFuture(page);
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<PartitionClock>>> clocks(Set<PartitionId> partitions) {
-        others.add(partitions);
-        return CompletableFuture.completedFuture(clocks);
     }
 
     @Override
@@ -120,7 +109,7 @@ class ScriptedStorage implements Storage {
 
     private CompletionStage<Outcome<Integer>> sendFrom(int index, Function<PullMessage, CompletionStage<?>> taker) {
         if (index == toPull.size()) {
-            return CompletableFuture.completedFuture(Outcome.done(index));
+            return completedFuture(Outcome.done(index));
         }
         CompletionStage<?> taken = taker.apply(toPull.get(index));
         pulled = index + 1;
@@ -129,53 +118,8 @@ class ScriptedStorage implements Storage {
                 return sendFrom(index + 1, taker);
             }
             pullGivenUp = true;
-            return CompletableFuture.completedFuture(Outcome.unknown("the taker gave up"));
+            return completedFuture(Outcome.unknown("the taker gave up"));
         });
-    }
-
-    @Override
-    public CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
-        others.add(message);
-        return CompletableFuture.completedFuture(absorbed);
-    }
-
-    @Override
-    public CompletionStage<Outcome<Digests>> digest(Requests.Digest request) {
-        others.add(request);
-        return CompletableFuture.completedFuture(digests);
-    }
-
-    @Override
-    public CompletionStage<Outcome<List<Key>>> damaged() {
-        return CompletableFuture.completedFuture(damaged);
-    }
-
-    @Override
-    public CompletionStage<Outcome<RowRepair>> mend(Requests.Mend request) {
-        others.add(request);
-        return CompletableFuture.completedFuture(mended);
-    }
-
-    @Override
-    public CompletionStage<Outcome<Long>> keepHint(Requests.KeepHint request) {
-        others.add(request);
-        return CompletableFuture.completedFuture(kept);
-    }
-
-    @Override
-    public CompletionStage<Outcome<HintPage>> nextHints(Requests.NextHints request) {
-        others.add(request);
-        return CompletableFuture.completedFuture(hints);
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageUse>> usage() {
-        return CompletableFuture.completedFuture(usage);
-    }
-
-    @Override
-    public CompletionStage<Outcome<StorageDescription>> describe() {
-        return CompletableFuture.completedFuture(description);
     }
 
     @Override

@@ -209,7 +209,7 @@ class SilentStreamTest {
         Stream silent = fallenSilent();
         Heard heard = new Heard();
         both.remote.mutate(Messages.mutate("v", "r1", both.in(10 * SECOND)), heard);
-        CompletionStage<Outcome<Row>> read = both.remote.read(Messages.read(both.in(10 * SECOND)));
+        CompletionStage<Outcome<Row>> read = both.remote.call(Messages.read(both.in(10 * SECOND)));
         assertThat(both.time.runUntil(() -> peer.streams.size() == 2, SECOND)).isTrue();
         both.time.runFor(SECOND);
         assertThat(silent.calls).isEmpty();
@@ -229,7 +229,7 @@ class SilentStreamTest {
         both.time.runFor(SECOND);
         assertThat(silent.calls).isEmpty();
         assertThat(heard.events()).singleElement().isInstanceOf(Outcome.Refused.class);
-        CompletionStage<Outcome<Long>> apply = both.remote.apply(Messages.apply(1, both.in(SECOND / 2)));
+        CompletionStage<Outcome<Long>> apply = both.remote.call(Messages.apply(1, both.in(SECOND / 2)));
         both.time.runFor(SECOND);
         assertThat(reasonOf(apply)).isIn(Refusal.Reason.EXPIRED, Refusal.Reason.UNREACHABLE);
     }

@@ -76,13 +76,13 @@ class UnaryTest {
         Assignment mandate = Messages.mandate(random);
         both.storage.assumed = Outcome.done(new AssignmentAck(
                 3, Optional.of(new Actor(3, 4)), 77, 2, "disk", List.of(new PartitionId(5)), List.of()));
-        assertThat(both.remote.assume(mandate)).isCompletedWithValue(both.storage.assumed);
+        assertThat(both.remote.call(new Requests.Assume(mandate))).isCompletedWithValue(both.storage.assumed);
         assertThat(both.storage.others.remove()).isEqualTo(mandate);
 
         Requests.Scan scan = scan(both);
         RowPage page = Messages.page(random);
         both.storage.page = Outcome.done(page);
-        assertThat(both.remote.scan(scan)).isCompletedWithValue(Outcome.done(page));
+        assertThat(both.remote.call(scan)).isCompletedWithValue(Outcome.done(page));
         assertThat(both.storage.others.remove())
                 .isInstanceOfSatisfying(
                         Requests.Scan.class,
@@ -90,12 +90,13 @@ class UnaryTest {
 
         List<PartitionClock> clocks = Messages.pull(random).clocks();
         both.storage.clocks = Outcome.done(clocks);
-        assertThat(both.remote.clocks(Set.of(new PartitionId(5)))).isCompletedWithValue(Outcome.done(clocks));
+        assertThat(both.remote.call(new Requests.Clocks(Set.of(new PartitionId(5)))))
+                .isCompletedWithValue(Outcome.done(clocks));
         assertThat(both.storage.others.remove()).isEqualTo(Set.of(new PartitionId(5)));
 
         PullMessage message = Messages.pullMessage(random);
         both.storage.absorbed = Outcome.done(12);
-        assertThat(both.remote.absorb(message)).isCompletedWithValue(Outcome.done(12));
+        assertThat(both.remote.call(new Requests.Absorb(message))).isCompletedWithValue(Outcome.done(12));
         assertThat(both.storage.others.remove()).isEqualTo(message);
 
         Digests digests = new Digests(
@@ -113,7 +114,7 @@ class UnaryTest {
                 List.of(Bytes.utf8("k"), Bytes.EMPTY),
                 1000,
                 both.in(SECOND));
-        assertThat(both.remote.digest(digest)).isCompletedWithValue(Outcome.done(digests));
+        assertThat(both.remote.call(digest)).isCompletedWithValue(Outcome.done(digests));
         assertThat(both.storage.others.remove())
                 .isInstanceOfSatisfying(
                         Requests.Digest.class,
@@ -122,11 +123,11 @@ class UnaryTest {
                                 .ignoringFields("deadlineNanos")
                                 .isEqualTo(digest));
         both.storage.damaged = Outcome.done(List.of(Key.of("cart"), Key.of("box")));
-        assertThat(both.remote.damaged()).isCompletedWithValue(both.storage.damaged);
+        assertThat(both.remote.call(new Requests.Damaged())).isCompletedWithValue(both.storage.damaged);
         both.storage.mended = Outcome.done(RowRepair.EVENTS_MISSING);
         Requests.Mend mend =
                 new Requests.Mend(7, Key.of("cart"), new Row(List.of(), digests.clock()), true, both.in(SECOND));
-        assertThat(both.remote.mend(mend)).isCompletedWithValue(both.storage.mended);
+        assertThat(both.remote.call(mend)).isCompletedWithValue(both.storage.mended);
         assertThat(both.storage.others.remove())
                 .isInstanceOfSatisfying(
                         Requests.Mend.class,
@@ -153,7 +154,7 @@ class UnaryTest {
                 new StorageDescription.Load(77_000, 12, 9_000_000_000L, new StorageDescription.Transfers(1, 2, 3, 4)),
                 new StorageDescription.Health(2, 7, 5, true, "a sentence"));
         both.storage.description = Outcome.done(description);
-        assertThat(both.remote.describe()).isCompletedWithValue(Outcome.done(description));
+        assertThat(both.remote.call(new Requests.Describe())).isCompletedWithValue(Outcome.done(description));
     }
 
     @Test
@@ -161,7 +162,7 @@ class UnaryTest {
         Delta delta = Messages.apply(random).delta();
         Requests.KeepHint keep = new Requests.KeepHint(12, 3, delta, "request 1", both.in(SECOND));
         both.storage.kept = Outcome.done(5L);
-        assertThat(both.remote.keepHint(keep)).isCompletedWithValue(Outcome.done(5L));
+        assertThat(both.remote.call(keep)).isCompletedWithValue(Outcome.done(5L));
         assertThat(both.storage.others.remove())
                 .isInstanceOfSatisfying(
                         Requests.KeepHint.class,
@@ -171,46 +172,52 @@ class UnaryTest {
         Requests.NextHints next = new Requests.NextHints(11, 3, List.of(7L, 9L));
         both.storage.hints = Outcome.done(
                 new HintPage(List.of(new Hint(10, 3, delta, "request 1")), new TreeMap<>(Map.of(3, 4L, 5, 1L))));
-        assertThat(both.remote.nextHints(next)).isCompletedWithValue(both.storage.hints);
+        assertThat(both.remote.call(next)).isCompletedWithValue(both.storage.hints);
         assertThat(both.storage.others.remove()).isEqualTo(next);
 
         for (long free : new long[] {Long.MAX_VALUE, 0, 1_000_000}) {
             both.storage.usage = Outcome.done(new StorageUse(
                     free, 2.5, new TreeMap<>(Map.of(new PartitionId(6), new StorageUse.Partition(1_234_567L, 9)))));
-            assertThat(both.remote.usage()).isCompletedWithValue(both.storage.usage);
+            assertThat(both.remote.call(new Requests.Usage())).isCompletedWithValue(both.storage.usage);
         }
     }
 
     @Test
     void refusalsArriveAlsoWhereTheResponseHasNoRoomForThem() {
         both.storage.assumed = Outcome.refused(STALE);
-        assertThat(both.remote.assume(Messages.mandate(random))).isCompletedWithValue(Outcome.refused(STALE));
+        assertThat(both.remote.call(new Requests.Assume(Messages.mandate(random))))
+                .isCompletedWithValue(Outcome.refused(STALE));
         both.storage.page = Outcome.refused(STALE);
-        assertThat(both.remote.scan(scan(both))).isCompletedWithValue(Outcome.refused(STALE));
+        assertThat(both.remote.call(scan(both))).isCompletedWithValue(Outcome.refused(STALE));
         both.storage.absorbed = Outcome.refused(STALE);
-        assertThat(both.remote.absorb(Messages.pullMessage(random))).isCompletedWithValue(Outcome.refused(STALE));
+        assertThat(both.remote.call(new Requests.Absorb(Messages.pullMessage(random))))
+                .isCompletedWithValue(Outcome.refused(STALE));
         both.storage.clocks = Outcome.refused(STALE);
-        assertThat(both.remote.clocks(Set.of())).isCompletedWithValue(Outcome.refused(STALE));
+        assertThat(both.remote.call(new Requests.Clocks(Set.of()))).isCompletedWithValue(Outcome.refused(STALE));
         both.storage.description = Outcome.refused(STALE);
-        assertThat(both.remote.describe()).isCompletedWithValue(Outcome.refused(STALE));
+        assertThat(both.remote.call(new Requests.Describe())).isCompletedWithValue(Outcome.refused(STALE));
     }
 
     @Test
     void whatTheStorageDoesNotKnowIsUnknown() {
-        assertThat(outcomeOf(both.remote.assume(Messages.mandate(random)))).isInstanceOf(Outcome.Unknown.class);
-        assertThat(outcomeOf(both.remote.absorb(Messages.pullMessage(random)))).isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcomeOf(both.remote.call(new Requests.Assume(Messages.mandate(random)))))
+                .isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcomeOf(both.remote.call(new Requests.Absorb(Messages.pullMessage(random)))))
+                .isInstanceOf(Outcome.Unknown.class);
     }
 
     @Test
     void withoutAServerNothingIsSent() {
         try (InProcess both = new InProcess(ExchangeSettings.defaults(), Runnable::run)) {
             both.time.runFor(SECOND);
-            assertThat(reasonOf(both.remote.assume(Messages.mandate(random)))).isEqualTo(Refusal.Reason.UNREACHABLE);
-            assertThat(reasonOf(both.remote.absorb(Messages.pullMessage(random))))
+            assertThat(reasonOf(both.remote.call(new Requests.Assume(Messages.mandate(random)))))
                     .isEqualTo(Refusal.Reason.UNREACHABLE);
-            assertThat(reasonOf(both.remote.scan(scan(both)))).isEqualTo(Refusal.Reason.UNREACHABLE);
-            assertThat(reasonOf(both.remote.clocks(Set.of()))).isEqualTo(Refusal.Reason.UNREACHABLE);
-            assertThat(reasonOf(both.remote.describe())).isEqualTo(Refusal.Reason.UNREACHABLE);
+            assertThat(reasonOf(both.remote.call(new Requests.Absorb(Messages.pullMessage(random)))))
+                    .isEqualTo(Refusal.Reason.UNREACHABLE);
+            assertThat(reasonOf(both.remote.call(scan(both)))).isEqualTo(Refusal.Reason.UNREACHABLE);
+            assertThat(reasonOf(both.remote.call(new Requests.Clocks(Set.of()))))
+                    .isEqualTo(Refusal.Reason.UNREACHABLE);
+            assertThat(reasonOf(both.remote.call(new Requests.Describe()))).isEqualTo(Refusal.Reason.UNREACHABLE);
             assertThat(reasonOf(both.remote.pull(Messages.pull(random), message -> new CompletableFuture<>())))
                     .isEqualTo(Refusal.Reason.UNREACHABLE);
         }

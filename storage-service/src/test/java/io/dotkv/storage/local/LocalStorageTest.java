@@ -93,9 +93,11 @@ class LocalStorageTest {
     void siblingsAreCountedAndPartsOfDataTypesAndEqualValuesAreNot() {
         ann.apply(twoLeaves(1, "set", Bytes.utf8("\u0004\u0001a"), Bytes.utf8("\u0004\u0001b"), "x", "y"));
         ann.apply(twoLeaves(3, "equal", Bytes.EMPTY, Bytes.EMPTY, "apple", "apple"));
-        assertThat(done(ann.storage().describe()).siblings()).isEqualTo(new StorageDescription.Siblings(0, 0, 0));
+        assertThat(done(ann.storage().call(new Requests.Describe())).siblings())
+                .isEqualTo(new StorageDescription.Siblings(0, 0, 0));
         ann.apply(twoLeaves(5, "cart", Bytes.EMPTY, Bytes.EMPTY, "apple", "pear"));
-        assertThat(done(ann.storage().describe()).siblings()).isEqualTo(new StorageDescription.Siblings(1, 2, 0));
+        assertThat(done(ann.storage().call(new Requests.Describe())).siblings())
+                .isEqualTo(new StorageDescription.Siblings(1, 2, 0));
     }
 
     private static Delta twoLeaves(
@@ -125,7 +127,7 @@ class LocalStorageTest {
         told.forEach(one -> done(one.ended));
         assertThat(told).hasSize(4 * each);
         assertThat(writes.get()).isLessThan(4 * each / 2);
-        assertThat(done(ann.storage().clocks(Set.of())).stream()
+        assertThat(done(ann.storage().call(new Requests.Clocks(Set.of()))).stream()
                         .mapToLong(clock -> clock.clock().size())
                         .sum())
                 .isEqualTo(4L * each);
@@ -217,10 +219,10 @@ class LocalStorageTest {
         Delta delta = ann.put("cart", "apples");
         Refusal ofMutation =
                 ann.refusal(new Requests.Mutate(1, Key.of("cart"), Optional.empty(), Optional.empty(), "", over));
-        Refusal ofRead = refusal(ann.storage().read(new Requests.Read(1, Key.of("cart"), over)));
-        Refusal ofApply = refusal(ann.storage().apply(new Requests.Apply(1, delta, "", over)));
+        Refusal ofRead = refusal(ann.storage().call(new Requests.Read(1, Key.of("cart"), over)));
+        Refusal ofApply = refusal(ann.storage().call(new Requests.Apply(1, delta, "", over)));
         Refusal ofScan =
-                refusal(ann.storage().scan(new Requests.Scan(1, Bytes.EMPTY, Bytes.EMPTY, 10, Set.of(), over)));
+                refusal(ann.storage().call(new Requests.Scan(1, Bytes.EMPTY, Bytes.EMPTY, 10, Set.of(), over)));
         assertThat(List.of(ofMutation, ofRead, ofApply, ofScan))
                 .extracting(Refusal::reason)
                 .containsOnly(Refusal.Reason.EXPIRED);
@@ -230,15 +232,16 @@ class LocalStorageTest {
     @Test
     void aRequestOfAnOlderLayoutIsRefusedWithTheNewerNumber() {
         Delta delta = ann.put("cart", "apples");
-        done(ann.storage().assume(ann.assignment(1, 0, 7)));
+        done(ann.storage().call(new Requests.Assume(ann.assignment(1, 0, 7))));
         Until.isTrue(
                 "all replicas know the layout",
-                () -> done(ann.storage().clocks(Set.of())).stream().allMatch(clock -> clock.placement() == 7));
+                () -> done(ann.storage().call(new Requests.Clocks(Set.of()))).stream()
+                        .allMatch(clock -> clock.placement() == 7));
         List<Refusal> refusals = List.of(
                 ann.refusal(putting("cart", "pears")),
-                refusal(ann.storage().read(reading("cart"))),
-                refusal(ann.storage().apply(new Requests.Apply(1, delta, "", soon()))),
-                refusal(ann.storage().scan(scanning(10))),
+                refusal(ann.storage().call(reading("cart"))),
+                refusal(ann.storage().call(new Requests.Apply(1, delta, "", soon()))),
+                refusal(ann.storage().call(scanning(10))),
                 refusal(ann.storage().pull(new Requests.Pull(1, 2, List.of()), message -> {
                     throw new AssertionError("nothing is sent");
                 })));
@@ -249,20 +252,20 @@ class LocalStorageTest {
     @Test
     void aPartitionThatIsNotHeldIsRefused() {
         done(ann.storage()
-                .assume(ann.assignment(
+                .call(new Requests.Assume(ann.assignment(
                         "c".repeat(32),
                         "n1",
                         1,
                         1,
                         0,
                         2,
-                        StorageRig.held(2, 2, List.of(2, 3)).subList(1, 2))));
+                        StorageRig.held(2, 2, List.of(2, 3)).subList(1, 2)))));
         Requests.Mutate elsewhere =
                 new Requests.Mutate(2, Key.of(StorageRig.keyIn(3)), Optional.empty(), Optional.empty(), "", soon());
         ann.assertRefuses(elsewhere, Refusal.Reason.NOT_A_REPLICA);
         assertRefused(
                 ann.storage()
-                        .scan(new Requests.Scan(2, Bytes.EMPTY, Bytes.EMPTY, 1, Set.of(new PartitionId(3)), soon())),
+                        .call(new Requests.Scan(2, Bytes.EMPTY, Bytes.EMPTY, 1, Set.of(new PartitionId(3)), soon())),
                 Refusal.Reason.NOT_A_REPLICA);
     }
 
@@ -271,9 +274,10 @@ class LocalStorageTest {
         try (StorageRig nobody = new StorageRig(folder.resolve("nobody"), 3)) {
             nobody.open();
             nobody.assertRefuses(putting("cart", "apples"), Refusal.Reason.NO_ACTOR);
-            assertRefused(nobody.storage().read(reading("cart")), Refusal.Reason.NO_ACTOR);
-            assertRefused(nobody.storage().clocks(Set.of()), Refusal.Reason.NO_ACTOR);
-            assertThat(done(nobody.storage().describe()).node()).isEmpty();
+            assertRefused(nobody.storage().call(reading("cart")), Refusal.Reason.NO_ACTOR);
+            assertRefused(nobody.storage().call(new Requests.Clocks(Set.of())), Refusal.Reason.NO_ACTOR);
+            assertThat(done(nobody.storage().call(new Requests.Describe())).node())
+                    .isEmpty();
         }
     }
 
@@ -282,7 +286,7 @@ class LocalStorageTest {
         for (int key = 0; key < 50; key++) {
             ann.put("key " + key, "v");
         }
-        StorageDescription description = done(ann.storage().describe());
+        StorageDescription description = done(ann.storage().call(new Requests.Describe()));
         assertThat(description.node()).isEqualTo("n1");
         assertThat(description.boot()).isEqualTo(1);
         assertThat(description.engine()).isEqualTo("rocksdb");

@@ -81,9 +81,9 @@ class BadSectorTest {
 
         ann.assertRefuses(putting(CART, "pears"), Refusal.Reason.DAMAGED);
 
-        assertThat(refusal(ann.storage().read(reading(CART))).reason()).isEqualTo(Refusal.Reason.DAMAGED);
-        assertThat(done(ann.storage().damaged())).containsExactly(Key.of(CART));
-        assertThat(done(ann.storage().mend(new Requests.Mend(1, Key.of(CART), ofOthers, false, soon()))))
+        assertThat(refusal(ann.storage().call(reading(CART))).reason()).isEqualTo(Refusal.Reason.DAMAGED);
+        assertThat(done(ann.storage().call(new Requests.Damaged()))).containsExactly(Key.of(CART));
+        assertThat(done(ann.storage().call(new Requests.Mend(1, Key.of(CART), ofOthers, false, soon()))))
                 .isEqualTo(RowRepair.REPLACED);
         ann.put(CART, "pears");
         assertThat(ann.values(CART)).containsExactly("pears");
@@ -96,7 +96,7 @@ class BadSectorTest {
         Requests.Digest digest =
                 new Requests.Digest(1, new PartitionId(2), DotSet.EMPTY, Bytes.EMPTY, List.of(), 1000, soon());
 
-        assertThat(refusal(ann.storage().digest(digest)).reason()).isEqualTo(Refusal.Reason.DAMAGED);
+        assertThat(refusal(ann.storage().call(digest)).reason()).isEqualTo(Refusal.Reason.DAMAGED);
 
         assertThat(ann.engine().isDamaged()).isTrue();
         assertThat(DamageMark.of(directory).isSet()).isTrue();

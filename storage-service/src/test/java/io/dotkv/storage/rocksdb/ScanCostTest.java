@@ -84,7 +84,7 @@ class ScanCostTest {
                         "boot",
                         new ScheduledWorkers(time.process(), ScheduledWorkers.Pace.of(MILLI, MILLI)),
                         failure -> {}));
-        done(storage.assume(new Assignment(
+        done(storage.call(new Requests.Assume(new Assignment(
                 "c".repeat(32),
                 new NodeId("n1"),
                 1,
@@ -94,7 +94,7 @@ class ScanCostTest {
                 PARTITIONS,
                 StorageRig.held(PARTITIONS, 1, List.of()),
                 List.of(),
-                Retirements.NONE)));
+                Retirements.NONE))));
     }
 
     private <T> T done(CompletionStage<Outcome<T>> answer) {
@@ -125,7 +125,7 @@ class ScanCostTest {
         ScanRange range = new ScanRange(Bytes.EMPTY, Bytes.EMPTY, isReverse);
         Bytes after = Bytes.EMPTY;
         for (int rows = 0; ; ) {
-            RowPage page = done(storage.scan(
+            RowPage page = done(storage.call(
                     new Requests.Scan(0, after, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), range)));
             rows += page.rows().size();
             if (page.last()) {

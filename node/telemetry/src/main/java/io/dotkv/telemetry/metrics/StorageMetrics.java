@@ -3,6 +3,7 @@ package io.dotkv.telemetry.metrics;
 import com.google.common.collect.Maps;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageStatistics;
 import io.dotkv.storage.local.LocalStorage;
@@ -26,7 +27,7 @@ final class StorageMetrics {
             queues(of);
             expiry(of);
         });
-        metrics.observe("storage", () -> described(Metrics.await(storage.describe())), of -> {
+        metrics.observe("storage", () -> described(Metrics.await(storage.call(new Requests.Describe()))), of -> {
             content(of);
             siblingsAndDamage(of);
             peers(of, names);

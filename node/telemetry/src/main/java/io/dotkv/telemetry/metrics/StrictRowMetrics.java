@@ -93,7 +93,7 @@ final class StrictRowMetrics {
         Bytes after = Bytes.EMPTY;
         for (int left = MOST_GROUPS; left > 0; ) {
             Outcome<RowPage> outcome =
-                    Metrics.await(storage.scan(new Requests.Scan(0, after, prefix, left, Set.of(), deadlineNanos)));
+                    Metrics.await(storage.call(new Requests.Scan(0, after, prefix, left, Set.of(), deadlineNanos)));
             if (!(outcome instanceof Outcome.Done<RowPage>(RowPage page))) {
                 break;
             }

@@ -5,7 +5,6 @@ import io.dotkv.proto.storage.v1.ChangedRow;
 import io.dotkv.proto.storage.v1.ChangedRows;
 import io.dotkv.proto.storage.v1.GetChangesRequest;
 import io.dotkv.proto.storage.v1.GetChangesResponse;
-import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
@@ -61,10 +60,7 @@ public final class FeedCodec {
         return response.build();
     }
 
-    public static Outcome<List<FeedPage>> decode(GetChangesResponse response) throws MalformedException {
-        if (response.hasRefusal()) {
-            return Outcome.refused(StorageAnswerCodec.decode(response.getRefusal()));
-        }
+    public static List<FeedPage> decode(GetChangesResponse response) throws MalformedException {
         List<FeedPage> pages = new ArrayList<>();
         for (ChangedRows page : response.getPagesList()) {
             List<KeyChange> changes = new ArrayList<>();
@@ -80,6 +76,6 @@ public final class FeedCodec {
                     .forEach((partition, position) ->
                             pages.add(new FeedPage(partition, page.getResync(), changes, position)));
         }
-        return Outcome.done(pages);
+        return pages;
     }
 }

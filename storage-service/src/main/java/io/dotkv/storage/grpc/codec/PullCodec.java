@@ -10,6 +10,8 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.proto.storage.v1.GetClocksRequest;
+import io.dotkv.proto.storage.v1.GetClocksResponse;
 import io.dotkv.proto.storage.v1.Promise;
 import io.dotkv.proto.storage.v1.PullEnd;
 import io.dotkv.proto.storage.v1.PullRefusal;
@@ -33,6 +35,26 @@ public final class PullCodec {
     private static final int MAX_REPLICA_ID = 64;
 
     private PullCodec() {}
+
+    public static GetClocksRequest encode(Requests.Clocks request) {
+        return GetClocksRequest.newBuilder()
+                .addAllPartitions(StorageRequestCodec.numbers(request.partitions()))
+                .build();
+    }
+
+    public static GetClocksResponse encode(List<PartitionClock> clocks) {
+        GetClocksResponse.Builder response = GetClocksResponse.newBuilder();
+        clocks.forEach(clock -> response.addClocks(encode(clock)));
+        return response.build();
+    }
+
+    public static List<PartitionClock> decode(GetClocksResponse response) throws MalformedException {
+        List<PartitionClock> clocks = new ArrayList<>(response.getClocksCount());
+        for (var clock : response.getClocksList()) {
+            clocks.add(decode(clock));
+        }
+        return List.copyOf(clocks);
+    }
 
     public static PullRequest encode(Requests.Pull request) {
         PullRequest.Builder message = PullRequest.newBuilder()

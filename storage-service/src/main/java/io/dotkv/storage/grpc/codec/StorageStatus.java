@@ -1,16 +1,21 @@
 package io.dotkv.storage.grpc.codec;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.wire.UnaryReply;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.protobuf.ProtoUtils;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Maps outcomes to gRPC statuses, for rpcs whose response cannot contain a refusal, and for connection errors. A
- * refusal travels in the trailers.
+ * Maps outcomes to gRPC responses and statuses, and back. A refusal travels in the field {@code refusal} of a response,
+ * or in the trailers when the response has none.
  */
 public final class StorageStatus {
     private static final Metadata.Key<io.dotkv.proto.storage.v1.Refusal> REFUSAL =
@@ -53,6 +58,32 @@ public final class StorageStatus {
                     CONDITION_FAILED,
                     WRONG_IDENTITY -> Status.FAILED_PRECONDITION;
         };
+    }
+
+    /** The response of this kind with a refusal; empty when it has no room for one. */
+    public static Optional<Message> refusing(Message kind, Refusal refusal) {
+        return Optional.ofNullable(refusalField(kind))
+                .map(field -> kind.newBuilderForType()
+                        .setField(field, StorageAnswerCodec.encode(refusal))
+                        .build());
+    }
+
+    private static @Nullable FieldDescriptor refusalField(Message response) {
+        return response.getDescriptorForType().findFieldByName("refusal");
+    }
+
+    /** What a response means to its caller. */
+    public static <M extends Message, T> Outcome<T> outcome(M response, String peer, UnaryReply.Decode<M, T> result)
+            throws MalformedException {
+        FieldDescriptor field = refusalField(response);
+        if (field != null && response.hasField(field)) {
+            return Outcome.refused(
+                    StorageAnswerCodec.decode((io.dotkv.proto.storage.v1.Refusal) response.getField(field)));
+        }
+        if (field != null && field.getContainingOneof() != null && !response.hasOneof(field.getContainingOneof())) {
+            return Outcome.unknown("the storage at " + peer + " answered neither a result nor a refusal");
+        }
+        return Outcome.done(result.decode(response));
     }
 
     /**

@@ -144,19 +144,19 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
         try (var _ = span.enter()) {
             switch (call.getRequestCase()) {
                 case READ ->
-                    storage.read(StorageRequestCodec.decode(
+                    storage.call(StorageRequestCodec.decode(
                                     call.getRead(),
                                     limits.deadline(call.getRead().getTimeoutMicros(), now)))
                             .whenComplete(answer::ofRead);
                 case APPLY ->
-                    storage.apply(StorageRequestCodec.decode(
+                    storage.call(StorageRequestCodec.decode(
                                     call.getApply(),
                                     limits.deadline(call.getApply().getTimeoutMicros(), now)))
                             .whenComplete(answer::ofApply);
                 case PAXOS ->
-                    storage.paxos(PaxosCodec.decode(
+                    storage.call(new Requests.Paxos(PaxosCodec.decode(
                                     call.getPaxos(),
-                                    limits.deadline(call.getPaxos().getTimeoutMicros(), now)))
+                                    limits.deadline(call.getPaxos().getTimeoutMicros(), now))))
                             .whenComplete(answer::ofPaxos);
                 case MUTATE -> {
                     Requests.Mutate mutation = StorageRequestCodec.decode(

@@ -16,6 +16,7 @@ import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,36 +38,33 @@ final class ExchangeReply {
     }
 
     void ofRead(@Nullable Outcome<Row> outcome, @Nullable Throwable failure) {
-        switch (outcome) {
-            case Outcome.Done<Row> done -> row(done.value());
-            case Outcome.Refused<Row> refused -> refused(refused.refusal());
-            case Outcome.Unknown<Row> unknown -> lost(unknown.reason());
-            case null -> failed(failure);
-        }
+        answer(outcome, failure, ExchangeReply::row);
     }
 
     void ofApply(@Nullable Outcome<Long> outcome, @Nullable Throwable failure) {
+        answer(outcome, failure, ExchangeReply::durable);
+    }
+
+    void ofPaxos(@Nullable Outcome<PaxosReply> outcome, @Nullable Throwable failure) {
+        answer(outcome, failure, ExchangeReply::paxos);
+    }
+
+    private <T> void answer(
+            @Nullable Outcome<T> outcome, @Nullable Throwable failure, BiConsumer<ExchangeReply, T> done) {
         switch (outcome) {
-            case Outcome.Done<Long> done -> durable(done.value());
-            case Outcome.Refused<Long> refused -> refused(refused.refusal());
-            case Outcome.Unknown<Long> unknown -> lost(unknown.reason());
+            case Outcome.Done<T>(T value) -> done.accept(this, value);
+            case Outcome.Refused<T>(Refusal refusal) -> refused(refusal);
+            case Outcome.Unknown<T>(String reason) -> lost(reason);
             case null -> failed(failure);
         }
     }
 
-    void ofPaxos(@Nullable Outcome<PaxosReply> outcome, @Nullable Throwable failure) {
-        switch (outcome) {
-            case Outcome.Done<PaxosReply> done -> {
-                Reply reply = reply().setPaxos(PaxosCodec.encode(done.value())).build();
-                if (stream.hasRoomFor(reply.getSerializedSize())) {
-                    last(reply);
-                } else {
-                    lost("too many response bytes are queued for the caller");
-                }
-            }
-            case Outcome.Refused<PaxosReply> refused -> refused(refused.refusal());
-            case Outcome.Unknown<PaxosReply> unknown -> lost(unknown.reason());
-            case null -> failed(failure);
+    private void paxos(PaxosReply answer) {
+        Reply reply = reply().setPaxos(PaxosCodec.encode(answer)).build();
+        if (stream.hasRoomFor(reply.getSerializedSize())) {
+            last(reply);
+        } else {
+            lost("too many response bytes are queued for the caller");
         }
     }
 
@@ -167,11 +165,7 @@ final class ExchangeReply {
                 refused(DurableMutation.reusedRequestId(request));
                 return;
             }
-            switch (outcome) {
-                case Outcome.Done<Long> done -> durable(done.value());
-                case Outcome.Refused<Long> refused -> refused(refused.refusal());
-                case Outcome.Unknown<Long> unknown -> lost(unknown.reason());
-            }
+            ofApply(outcome, null);
         }
     }
 }

@@ -1,0 +1,36 @@
+package io.dotkv.storage.api;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A call to a {@link Storage} that has one answer. {@link Requests} has all of them.
+ *
+ * @param <R> what it answers when it is done
+ */
+public sealed interface StorageCall<R>
+        permits StorageCall.Timed,
+                Requests.Paxos,
+                Requests.Assume,
+                Requests.DueGroups,
+                Requests.Changes,
+                Requests.Clocks,
+                Requests.Absorb,
+                Requests.Damaged,
+                Requests.NextHints,
+                Requests.Usage,
+                Requests.Describe {
+    /**
+     * The answer to this call, for a case of a switch over a {@code StorageCall<T>}. There {@code T} is {@code R},
+     * which Java does not infer; the compiler still checks that the answer fits the case.
+     */
+    @SuppressWarnings("unchecked")
+    default <T> CompletionStage<Outcome<T>> answeredBy(CompletionStage<Outcome<R>> answer) {
+        return (CompletionStage<Outcome<T>>) (CompletionStage<?>) answer;
+    }
+
+    /** A call with a deadline of its own. */
+    sealed interface Timed<R> extends StorageCall<R>
+            permits Requests.Read, Requests.Apply, Requests.Scan, Requests.Digest, Requests.Mend, Requests.KeepHint {
+        long deadlineNanos();
+    }
+}
