@@ -16,13 +16,14 @@ import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.route.UnreachableStorage;
 import io.dotkv.storage.api.AssignmentAck;
@@ -86,7 +87,7 @@ final class CoordinationBenchmark {
             List.of(new InstantStorage(), new InstantStorage(), new InstantStorage());
 
     private static ContextToken put(LocalReplication replication, int number, Optional<ContextToken> context) {
-        WriteResult result = replication
+        Result<AppliedWrite> result = replication
                 .write(new Operation.Write(
                         Key.of("key " + number),
                         Optional.of(PAYLOAD),
@@ -96,16 +97,16 @@ final class CoordinationBenchmark {
                         System.nanoTime() + 5_000_000_000L))
                 .toCompletableFuture()
                 .join();
-        return ((WriteResult.Applied) result).context();
+        return result.orElseThrow().context();
     }
 
     private static void get(LocalReplication replication, int number) {
-        ReadResult result = replication
+        Result<PlainValues> result = replication
                 .read(new Operation.Read(
                         Key.of("key " + number), Consistency.QUORUM, System.nanoTime() + 5_000_000_000L))
                 .toCompletableFuture()
                 .join();
-        if (!(result instanceof ReadResult.Answered)) {
+        if (!(result instanceof Result.Done)) {
             throw new IllegalStateException(result.toString());
         }
     }

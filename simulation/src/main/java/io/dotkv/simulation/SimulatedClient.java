@@ -9,8 +9,9 @@ import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.machine.Host;
@@ -209,7 +210,13 @@ final class SimulatedClient {
                 .whenComplete((result, failure) -> {
                     if (result
                             instanceof
-                            ReadResult.Answered(List<Leaf> values, var types, ContextToken context, var by, var left)) {
+                            Result.Done<PlainValues>(
+                                    PlainValues(
+                                            List<Leaf> values,
+                                            var types,
+                                            ContextToken context,
+                                            var by,
+                                            var left))) {
                         saw(
                                 key,
                                 level,
@@ -261,15 +268,15 @@ final class SimulatedClient {
                                         level,
                                         there.clock().monotonicNanos() + timeoutNanos)))
                 .whenComplete((result, failure) -> {
-                    if (result instanceof ScanResult.Scanned scanned) {
+                    if (result instanceof Result.Done<ScanPage>(ScanPage scanned)) {
                         scanned(scanned, level, beganNanos);
                     }
                     think();
                 });
     }
 
-    private void scanned(ScanResult.Scanned scanned, Consistency level, long beganNanos) {
-        Map<Key, ScanResult.Entry> entries = new TreeMap<>();
+    private void scanned(ScanPage scanned, Consistency level, long beganNanos) {
+        Map<Key, ScanPage.Entry> entries = new TreeMap<>();
         scanned.entries().forEach(entry -> entries.put(entry.key(), entry));
         entries.forEach((key, entry) -> saw(key, level, beganNanos, List.of(), false, entry.values(), entry.context()));
         if (scanned.next().isEmpty()) {

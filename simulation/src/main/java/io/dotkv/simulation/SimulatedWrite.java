@@ -2,10 +2,11 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.storage.api.Mutation;
@@ -59,16 +60,16 @@ final class SimulatedWrite {
                 .whenComplete(this::ended);
     }
 
-    private void ended(@Nullable WriteResult result, @Nullable Throwable failure) {
+    private void ended(@Nullable Result<AppliedWrite> result, @Nullable Throwable failure) {
         switch (result) {
-            case WriteResult.Applied applied -> {
+            case Result.Done<AppliedWrite>(AppliedWrite applied) -> {
                 client.wrote(key, applied.context(), applied.dot());
                 // What others keep for a replica counts for the level, and is no promise for reads.
                 int required = client.required(level) - applied.fallbacks().size();
                 finish(ClientWrite.Ending.APPLIED, applied.dot(), Math.max(1, required));
             }
-            case WriteResult.NotApplied notApplied -> again();
-            case WriteResult.Unknown unknown -> {
+            case Result.NotApplied<AppliedWrite> notApplied -> again();
+            case Result.Unknown<AppliedWrite> unknown -> {
                 surelyNotApplied = false;
                 again();
             }

@@ -9,8 +9,8 @@ import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContentResult;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.storage.api.Mutation;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ final class TypedClient {
                                 .content(new Operation.Read(
                                         key, level, there.clock().monotonicNanos() + timeoutNanos)))
                 .whenComplete((result, failure) -> {
-                    if (result instanceof ContentResult.Answered) {
+                    if (result instanceof Result.Done) {
                         client.sawContent();
                     }
                     client.think();

@@ -1,16 +1,17 @@
 package io.dotkv.simulation;
 
 import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
-import io.dotkv.replication.api.ScrubResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.simulation.machine.FaultHooks;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,37 +33,37 @@ final class CoordinationFaults {
 
     private record TamperedReplication(Replication real, Tampering tampering) implements Replication {
         @Override
-        public CompletionStage<WriteResult> write(Operation.Write write) {
+        public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
             return tampering.write(real, write);
         }
 
         @Override
-        public CompletionStage<ReadResult> read(Operation.Read read) {
+        public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
             return tampering.read(real, read);
         }
 
         @Override
-        public CompletionStage<ContentResult> content(Operation.Read read) {
+        public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
             return real.content(read);
         }
 
         @Override
-        public CompletionStage<ScanResult> scan(Operation.Scan scan) {
+        public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
             return real.scan(scan);
         }
 
         @Override
-        public CompletionStage<ScrubResult> scrub(ScrubJob order, ScrubListener watcher) {
+        public CompletionStage<Result<ScrubReport>> scrub(ScrubJob order, ScrubListener watcher) {
             return real.scrub(order, watcher);
         }
     }
 
     private interface Tampering {
-        default CompletionStage<WriteResult> write(Replication real, Operation.Write write) {
+        default CompletionStage<Result<AppliedWrite>> write(Replication real, Operation.Write write) {
             return real.write(write);
         }
 
-        default CompletionStage<ReadResult> read(Replication real, Operation.Read read) {
+        default CompletionStage<Result<PlainValues>> read(Replication real, Operation.Read read) {
             return real.read(read);
         }
     }
@@ -71,7 +72,7 @@ final class CoordinationFaults {
     static FaultHooks coordinatorCountsWrong() {
         return ofReplication(replication -> new TamperedReplication(replication, new Tampering() {
             @Override
-            public CompletionStage<WriteResult> write(Replication real, Operation.Write write) {
+            public CompletionStage<Result<AppliedWrite>> write(Replication real, Operation.Write write) {
                 return real.write(
                         write.level() != Consistency.QUORUM
                                 ? write
@@ -90,10 +91,10 @@ final class CoordinationFaults {
     static FaultHooks coordinatorIsTooSure() {
         return ofReplication(replication -> new TamperedReplication(replication, new Tampering() {
             @Override
-            public CompletionStage<WriteResult> write(Replication real, Operation.Write write) {
+            public CompletionStage<Result<AppliedWrite>> write(Replication real, Operation.Write write) {
                 return real.write(write)
-                        .thenApply(result -> result instanceof WriteResult.Unknown unknown
-                                ? new WriteResult.NotApplied(unknown.failure(), unknown.required(), unknown.requestId())
+                        .thenApply(result -> result instanceof Result.Unknown<AppliedWrite> unknown
+                                ? new Result.NotApplied<>(unknown.failure())
                                 : result);
             }
         }));
@@ -103,7 +104,7 @@ final class CoordinationFaults {
     static FaultHooks coordinatorIgnoresSessions() {
         return ofReplication(replication -> new TamperedReplication(replication, new Tampering() {
             @Override
-            public CompletionStage<ReadResult> read(Replication real, Operation.Read read) {
+            public CompletionStage<Result<PlainValues>> read(Replication real, Operation.Read read) {
                 return real.read(new Operation.Read(
                         read.key(), read.level(), Optional.empty(), read.monotonic(), read.deadlineNanos()));
             }
@@ -114,7 +115,7 @@ final class CoordinationFaults {
     static FaultHooks coordinatorAnswersBeforeTheRepair() {
         return ofReplication(replication -> new TamperedReplication(replication, new Tampering() {
             @Override
-            public CompletionStage<ReadResult> read(Replication real, Operation.Read read) {
+            public CompletionStage<Result<PlainValues>> read(Replication real, Operation.Read read) {
                 return real.read(
                         new Operation.Read(read.key(), read.level(), read.session(), false, read.deadlineNanos()));
             }
@@ -127,7 +128,7 @@ final class CoordinationFaults {
             private int count;
 
             @Override
-            public CompletionStage<ReadResult> read(Replication real, Operation.Read read) {
+            public CompletionStage<Result<PlainValues>> read(Replication real, Operation.Read read) {
                 count++;
                 return count % 10 == 0 ? new CompletableFuture<>() : real.read(read);
             }

@@ -3,7 +3,7 @@ package io.dotkv.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class HandedOverAddressesTest {
             c.pass(10 * SimulatedCluster.SECOND);
 
             assertThat(c.await(c.node("n2").at(Consistency.QUORUM).beginPut("k", "alone")))
-                    .isNotInstanceOf(WriteResult.Applied.class);
+                    .isNotInstanceOf(Result.Done.class);
         }
     }
 

@@ -4,10 +4,11 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.machine.Host;
 import io.dotkv.simulation.machine.NodeProcess;
@@ -89,14 +90,14 @@ final class LoneWriter {
                 .whenComplete(this::ended);
     }
 
-    private void ended(@Nullable WriteResult result, @Nullable Throwable failure) {
+    private void ended(@Nullable Result<AppliedWrite> result, @Nullable Throwable failure) {
         switch (result) {
-            case WriteResult.Applied applied -> {
+            case Result.Done<AppliedWrite>(AppliedWrite applied) -> {
                 acknowledged++;
                 endpoint.in(World.MILLI, this::look);
             }
-            case WriteResult.NotApplied notApplied -> goOn(this::attempt);
-            case WriteResult.Unknown unknown -> givenUp();
+            case Result.NotApplied<AppliedWrite> notApplied -> goOn(this::attempt);
+            case Result.Unknown<AppliedWrite> unknown -> givenUp();
             case null -> givenUp();
         }
     }
@@ -124,7 +125,7 @@ final class LoneWriter {
                                 .read(new Operation.Read(
                                         key, Consistency.QUORUM, there.clock().monotonicNanos() + TIMEOUT_NANOS)))
                 .whenComplete((result, failure) -> {
-                    if (result instanceof ReadResult.Answered answered
+                    if (result instanceof Result.Done<PlainValues>(PlainValues answered)
                             && answered.values().size() > 1) {
                         siblings.add("put " + number + " through "
                                 + world.nodes().get(node).id() + " at "

@@ -9,13 +9,14 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContentResult;
 import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.storage.api.Mutation;
 import java.util.List;
@@ -62,31 +63,31 @@ public record ScriptedClient(
         return new ScriptedClient(cluster, node, level, context, requestId, monotonic, true);
     }
 
-    public WriteResult.Applied put(String key, String value) {
+    public AppliedWrite put(String key, String value) {
         return applied(beginPut(key, value));
     }
 
-    public WriteResult.Applied delete(String key) {
+    public AppliedWrite delete(String key) {
         return applied(write(key, new Mutation.Replace<>(Optional.empty(), context)));
     }
 
-    public WriteResult.Applied update(String key, Step... steps) {
+    public AppliedWrite update(String key, Step... steps) {
         return applied(beginUpdate(key, steps));
     }
 
-    public CompletableFuture<WriteResult> beginPut(String key, String value) {
+    public CompletableFuture<Result<AppliedWrite>> beginPut(String key, String value) {
         return write(key, new Mutation.Replace<>(Optional.of(Bytes.utf8(value)), context));
     }
 
-    public CompletableFuture<WriteResult> beginUpdate(String key, Step... steps) {
+    public CompletableFuture<Result<AppliedWrite>> beginUpdate(String key, Step... steps) {
         return write(key, new Mutation.Typed<>(new Update(List.of(steps))));
     }
 
     /** Waits for a write that must be acknowledged. */
-    public WriteResult.Applied applied(CompletableFuture<WriteResult> write) {
-        WriteResult result = cluster.await(write);
-        assertThat(result).isInstanceOf(WriteResult.Applied.class);
-        return (WriteResult.Applied) result;
+    public AppliedWrite applied(CompletableFuture<Result<AppliedWrite>> write) {
+        Result<AppliedWrite> result = cluster.await(write);
+        assertThat(result).isInstanceOf(Result.Done.class);
+        return result.orElseThrow();
     }
 
     /** The plain values of a key. */
@@ -94,16 +95,16 @@ public record ScriptedClient(
         return ScriptedNode.texts(read(key));
     }
 
-    public ReadResult.Answered read(String key) {
-        ReadResult result = cluster.await(beginRead(key));
-        assertThat(result).isInstanceOf(ReadResult.Answered.class);
-        return (ReadResult.Answered) result;
+    public PlainValues read(String key) {
+        Result<PlainValues> result = cluster.await(beginRead(key));
+        assertThat(result).isInstanceOf(Result.Done.class);
+        return result.orElseThrow();
     }
 
     public Content content(String key) {
-        ContentResult result =
+        Result<KeyContent> result =
                 cluster.await(offered().content(new Operation.Read(Key.of(key), level, deadlineNanos())));
-        return ((ContentResult.Answered) result).content();
+        return result.orElseThrow().content();
     }
 
     private Replication offered() {
@@ -115,37 +116,37 @@ public record ScriptedClient(
         return node.machine().clock().monotonicNanos() + TIMEOUT_NANOS;
     }
 
-    public CompletableFuture<WriteResult> write(String key, Mutation<ContextToken> body) {
+    public CompletableFuture<Result<AppliedWrite>> write(String key, Mutation<ContextToken> body) {
         String id = requestId.orElseGet(cluster::nextRequestId);
         ScriptedWrite write = cluster.writes()
                 .computeIfAbsent(id, first -> new ScriptedWrite(id, Key.of(key), body, level.required(3)));
         write.begin();
-        CompletableFuture<WriteResult> result = offered()
+        CompletableFuture<Result<AppliedWrite>> result = offered()
                 .write(new Operation.Write(Key.of(key), body, level, id, deadlineNanos(), sloppy))
                 .toCompletableFuture();
         var _ = result.thenAccept(ending -> {
             write.ended(ending, cluster.world());
-            if (ending instanceof WriteResult.Applied applied) {
+            if (ending instanceof Result.Done<AppliedWrite>(AppliedWrite applied)) {
                 cluster.sessions().put(applied.context(), applied.dot().stream().toList());
             }
         });
         return result;
     }
 
-    public CompletableFuture<ReadResult> beginRead(String key) {
+    public CompletableFuture<Result<PlainValues>> beginRead(String key) {
         long beganNanos = cluster.nowNanos();
-        CompletableFuture<ReadResult> result = offered()
+        CompletableFuture<Result<PlainValues>> result = offered()
                 .read(new Operation.Read(Key.of(key), level, context, monotonic, deadlineNanos()))
                 .toCompletableFuture();
         var _ = result.thenAccept(ending -> {
-            if (ending instanceof ReadResult.Answered answered) {
+            if (ending instanceof Result.Done<PlainValues>(PlainValues answered)) {
                 saw(Key.of(key), beganNanos, answered);
             }
         });
         return result;
     }
 
-    private void saw(Key key, long beganNanos, ReadResult.Answered answer) {
+    private void saw(Key key, long beganNanos, PlainValues answer) {
         List<Dot> session = context.map(earlier -> cluster.sessions().getOrDefault(earlier, List.of()))
                 .orElse(List.of());
         cluster.sessions()

@@ -9,9 +9,9 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.machine.SimulatedNode;
@@ -66,11 +66,11 @@ public final class ScriptedNode {
         return ScriptedClient.of(cluster, this, level);
     }
 
-    public WriteResult.Applied put(String key, String value) {
+    public AppliedWrite put(String key, String value) {
         return at(Consistency.QUORUM).put(key, value);
     }
 
-    public WriteResult.Applied delete(String key) {
+    public AppliedWrite delete(String key) {
         return at(Consistency.QUORUM).delete(key);
     }
 
@@ -79,7 +79,7 @@ public final class ScriptedNode {
     }
 
     /** The plain values of an answer. */
-    public static List<String> texts(ReadResult.Answered answer) {
+    public static List<String> texts(PlainValues answer) {
         return texts(answer.values());
     }
 

@@ -2,8 +2,9 @@ package io.dotkv.simulation;
 
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.ClientWrite.Ending;
 import io.dotkv.storage.api.Mutation;
@@ -31,14 +32,14 @@ final class ScriptedWrite {
         tries++;
     }
 
-    void ended(WriteResult result, World world) {
+    void ended(Result<AppliedWrite> result, World world) {
         switch (result) {
-            case WriteResult.Applied applied -> {
+            case Result.Done<AppliedWrite>(AppliedWrite applied) -> {
                 fallbacks = applied.fallbacks().size();
                 finish(Ending.APPLIED, applied.dot(), world);
             }
-            case WriteResult.NotApplied refused -> notApplied++;
-            case WriteResult.Unknown unknown -> {}
+            case Result.NotApplied<AppliedWrite> refused -> notApplied++;
+            case Result.Unknown<AppliedWrite> unknown -> {}
         }
     }
 

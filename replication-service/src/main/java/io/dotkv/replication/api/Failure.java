@@ -1,12 +1,44 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.NodeId;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The reason why an operation failed.
  *
  * @param reason the kind of failure
  * @param message the whole story in sentences: what happened, to which key or node, what was done, what to do now
+ * @param detail what else a program can learn of it
  */
-public record Failure(Reason reason, String message) {
+public record Failure(Reason reason, String message, Detail detail) {
+
+    public Failure(Reason reason, String message) {
+        this(reason, message, None.NONE);
+    }
+
+    public Failure with(Detail other) {
+        return new Failure(reason, message, other);
+    }
+
+    /** What is known of a failure beside its reason. */
+    public sealed interface Detail {}
+
+    /** Nothing. */
+    public enum None implements Detail {
+        NONE
+    }
+
+    /**
+     * How far a write has come.
+     *
+     * @param required how many acknowledgements the level asked for
+     * @param acknowledgedBy who is known to have stored it durably
+     * @param dot its event, when one is known to have been assigned
+     */
+    public record Progress(int required, List<NodeId> acknowledgedBy, Optional<Dot> dot) implements Detail {}
+
     /** The kinds of failure. Their names are part of the API: they never change. */
     public enum Reason {
         /** The request itself is malformed. */

@@ -1,14 +1,9 @@
 package io.dotkv.replication.api;
 
-import io.dotkv.replication.local.LocalReplication;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The replication layer: reads and writes of the whole cluster, at a level of consistency that each request chooses.
- *
- * <p>{@link LocalReplication} is the local form; {@link io.dotkv.replication.grpc} holds the service that offers this
- * interface to other processes and the client through which it is used from there. A caller cannot tell which form it
- * has.
  *
  * <p>Calls never block and may be made from any thread. Every call ends by its deadline, but for scrubs, which have
  * none, with a value that says how: a stage never completes exceptionally. Answers arrive on whatever thread brought
@@ -19,17 +14,17 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Replication {
     /** Puts, deletes, or updates data types. */
-    CompletionStage<WriteResult> write(Operation.Write write);
+    CompletionStage<Result<AppliedWrite>> write(Operation.Write write);
 
     /** Reads the plain values of a key. */
-    CompletionStage<ReadResult> read(Operation.Read read);
+    CompletionStage<Result<PlainValues>> read(Operation.Read read);
 
     /** Reads everything under a key: its plain values and its data types. */
-    CompletionStage<ContentResult> content(Operation.Read read);
+    CompletionStage<Result<KeyContent>> content(Operation.Read read);
 
     /** Reads a page of keys. */
-    CompletionStage<ScanResult> scan(Operation.Scan scan);
+    CompletionStage<Result<ScanPage>> scan(Operation.Scan scan);
 
     /** Compares this node's replicas with those of its peers and mends what it finds. Takes as long as it takes. */
-    CompletionStage<ScrubResult> scrub(ScrubJob order, ScrubListener watcher);
+    CompletionStage<Result<ScrubReport>> scrub(ScrubJob order, ScrubListener watcher);
 }

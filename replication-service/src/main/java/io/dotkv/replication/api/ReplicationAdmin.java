@@ -23,8 +23,8 @@ public interface ReplicationAdmin {
      *
      * @param goal the goal of an earlier report; empty for everything that was written so far
      */
-    CompletionStage<ConvergenceResult> converge(Optional<ConvergenceGoal> goal);
+    CompletionStage<Result<ConvergenceReport>> converge(Optional<ConvergenceGoal> goal);
 
     /** Tells what each replica has of a key, and why. */
-    CompletionStage<ExplainResult> explain(Key key);
+    CompletionStage<Result<KeyExplanation>> explain(Key key);
 }

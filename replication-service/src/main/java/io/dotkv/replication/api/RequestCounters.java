@@ -23,11 +23,11 @@ public final class RequestCounters {
     public final LongAdder scrubUndecided = new LongAdder();
     public final AtomicInteger repairing = new AtomicInteger();
 
-    public void count(WriteResult result) {
+    public void count(Result<AppliedWrite> result) {
         switch (result) {
-            case WriteResult.Applied applied -> writesApplied.increment();
-            case WriteResult.NotApplied notApplied -> writesNotApplied.increment();
-            case WriteResult.Unknown unknown -> writesUnknown.increment();
+            case Result.Done<AppliedWrite>(AppliedWrite applied) -> writesApplied.increment();
+            case Result.NotApplied<AppliedWrite> notApplied -> writesNotApplied.increment();
+            case Result.Unknown<AppliedWrite> unknown -> writesUnknown.increment();
         }
     }
 

@@ -1,27 +1,61 @@
 package io.dotkv.replication.api;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The result of an operation on strict keys or feeds. */
+/** How an operation ended: it is done, it was not applied, or nobody knows. */
 public sealed interface Result<T> {
+
     /** It has succeeded. */
     record Done<T>(T value) implements Result<T> {}
 
-    /**
-     * It failed.
-     *
-     * @param isUnknown whether this call may have taken effect, or may take effect later
-     */
-    record Failed<T>(Failure failure, boolean isUnknown) implements Result<T> {}
+    /** It has not succeeded. */
+    sealed interface Failed<T> extends Result<T> {
+
+        Failure failure();
+
+        /** The same failure, of an operation with another value. */
+        @SuppressWarnings("unchecked") // It has no value.
+        default <R> Failed<R> retyped() {
+            return (Failed<R>) this;
+        }
+    }
+
+    /** It has changed nothing, and never will. Every read that fails ends so. */
+    record NotApplied<T>(Failure failure) implements Failed<T> {}
+
+    /** It may have taken effect, or may take effect later. */
+    record Unknown<T>(Failure failure) implements Failed<T> {}
+
+    /** Converts the value, unless it has failed. */
+    default <R> Result<R> map(Function<T, R> convert) {
+        return flatMap(value -> new Done<>(convert.apply(value)));
+    }
+
+    /** The same with a conversion that can fail. */
+    default <R> Result<R> flatMap(Function<T, Result<R>> convert) {
+        return switch (this) {
+            case Done<T>(T value) -> convert.apply(value);
+            case Failed<T> failed -> failed.retyped();
+        };
+    }
+
+    /** The value of an operation that cannot have failed. */
+    default T orElseThrow() {
+        return switch (this) {
+            case Done<T>(T value) -> value;
+            case Failed<T> failed -> throw new IllegalStateException(failed.toString());
+        };
+    }
 
     static <T> CompletionStage<Result<T>> done(T value) {
         return CompletableFuture.completedFuture(new Done<>(value));
     }
 
     static <T> CompletionStage<Result<T>> refused(Failure failure) {
-        return CompletableFuture.completedFuture(new Failed<>(failure, false));
+        return CompletableFuture.completedFuture(new NotApplied<>(failure));
     }
 
     /** Continues after an operation unless it fails. */
@@ -29,8 +63,17 @@ public sealed interface Result<T> {
             CompletionStage<Result<T>> first, Function<T, CompletionStage<Result<R>>> next) {
         return first.thenCompose(result -> switch (result) {
             case Done<T>(T value) -> next.apply(value);
-            case Failed<T>(Failure failure, boolean isUnknown) ->
-                CompletableFuture.completedFuture(new Failed<R>(failure, isUnknown));
+            case Failed<T> failed -> CompletableFuture.completedFuture(failed.retyped());
         });
+    }
+
+    /** Returns a stage that depends on another, and cancels that when it is cancelled. */
+    static <T> CompletionStage<T> cancelling(CompletionStage<?> source, CompletionStage<T> dependent) {
+        var _ = dependent.whenComplete((value, error) -> {
+            if (error instanceof CancellationException) {
+                source.toCompletableFuture().cancel(false);
+            }
+        });
+        return dependent;
     }
 }

@@ -10,15 +10,15 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.PendingWrite;
 import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.coordinate.RowResult;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.StrictKeys;
@@ -94,8 +94,9 @@ final class RowRestorer {
         return new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(Function.identity())
                 .thenCompose(result -> switch (result) {
-                    case RowResult.Joined joined -> Result.done(joined.row());
-                    case RowResult.Failed(Failure failure) -> unavailable(failure.message());
+                    case Result.Done<JoinedRow>(JoinedRow joined) -> Result.done(joined.row());
+                    case Result.Failed<JoinedRow> failed ->
+                        unavailable(failed.failure().message());
                 });
     }
 
@@ -110,10 +111,8 @@ final class RowRestorer {
         return new PendingWrite(write, new Mutation.Typed<>(update), topology, port)
                 .startAt(topology.layout().readersOf(topology.partitionOf(key)).getFirst())
                 .thenCompose(result -> switch (result) {
-                    case WriteResult.Applied _ -> Result.done(RestoreResult.WRITTEN);
-                    case WriteResult.NotApplied failed ->
-                        unavailable(failed.failure().message());
-                    case WriteResult.Unknown failed ->
+                    case Result.Done<AppliedWrite> _ -> Result.done(RestoreResult.WRITTEN);
+                    case Result.Failed<AppliedWrite> failed ->
                         unavailable(failed.failure().message());
                 });
     }

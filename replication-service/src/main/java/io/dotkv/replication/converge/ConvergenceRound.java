@@ -5,8 +5,8 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
-import io.dotkv.replication.api.ConvergenceResult.Distance;
+import io.dotkv.replication.api.ConvergenceReport;
+import io.dotkv.replication.api.ConvergenceReport.Distance;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class ConvergenceRound {
     }
 
     /** What is known by now. */
-    ConvergenceResult.Reported report() {
+    ConvergenceReport report() {
         List<Distance> nodes = new ArrayList<>(holders.size());
         boolean isReached = goal.heard().containsAll(holders);
         for (NodeId node : holders) {
@@ -57,7 +57,7 @@ final class ConvergenceRound {
             nodes.add(distance);
             isReached &= distance.isReached() && distance.missingEvents().orElse(1) == 0;
         }
-        return new ConvergenceResult.Reported(goal, isReached, nodes);
+        return new ConvergenceReport(goal, isReached, nodes);
     }
 
     private Distance distanceOf(NodeId node) {

@@ -2,7 +2,7 @@ package io.dotkv.replication.converge;
 
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
+import io.dotkv.replication.api.ConvergenceReport;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -46,7 +46,7 @@ public final class PendingConvergence {
                 goal);
     }
 
-    public CompletionStage<ConvergenceResult> start(Scheduler scheduler) {
+    public CompletionStage<ConvergenceReport> start(Scheduler scheduler) {
         CompletableFuture<Map<ReplicaClient, Outcome<List<PartitionClock>>>> clocks = new CompletableFuture<>();
         GatheredAnswers.askWithin(
                 PATIENCE_NANOS,

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Requests;
@@ -45,7 +46,7 @@ public final class KeyCatchUp {
         var _ = new PendingRead(read, DotSet.EMPTY, topology, port)
                 .start(Function.identity())
                 .thenAccept(result -> {
-                    if (result instanceof RowResult.Joined(Row row, var _)) {
+                    if (result instanceof Result.Done<JoinedRow>(JoinedRow(Row row, var _))) {
                         Delta missed = ReadCoordination.repair(key, row);
                         replica.apply(
                                 new Requests.Apply(topology.placement(), missed, "", deadlineNanos),

@@ -11,6 +11,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestCounters;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
@@ -32,7 +33,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     private final ReplicaClient[] replicas;
     private final boolean hasSession;
     private final ReadCoordination coordination;
-    private final CompletableFuture<RowResult> result = new CompletableFuture<>();
+    private final CompletableFuture<Result<JoinedRow>> result = new CompletableFuture<>();
     private final long[] heldOf;
     private long againNanos;
 
@@ -60,7 +61,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
      *
      * @param view what the caller gets of the result
      */
-    public <T> CompletionStage<T> start(Function<RowResult, T> view) {
+    public <T> CompletionStage<T> start(Function<Result<JoinedRow>, T> view) {
         long hedgeAtNanos =
                 port.clock().monotonicNanos() + port.settings().timing().hedgeNanos();
         port.timers().set(this, hedgeAtNanos - deadlineNanos < 0 ? hedgeAtNanos : deadlineNanos);
@@ -133,12 +134,12 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
                         new Requests.Read(topology.placement(), key, deadlineNanos),
                         outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
-                reply(result, new RowResult.Joined(row, answeredBy), 0);
+                reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);
             case ReadEffect.Fail(Failure failure) ->
                 replyFailed(
                         result,
                         topology,
-                        new LayoutRetry.Otherwise<>(() -> new RowResult.Failed(failure), 0, deadlineNanos),
+                        new LayoutRetry.Otherwise<>(() -> new Result.NotApplied<>(failure), 0, deadlineNanos),
                         newer -> new PendingRead(read, session, newer, port).start(Function.identity()));
             case ReadEffect.Settle(int replica, Delta delta) ->
                 replicas[replica].apply(

@@ -8,8 +8,9 @@ import io.dotkv.kernel.types.Content;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
-import io.dotkv.replication.api.ScanResult;
-import io.dotkv.replication.api.ScanResult.Entry;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
+import io.dotkv.replication.api.ScanPage.Entry;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
@@ -41,7 +42,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     private final Bytes after;
     private final Topology topology;
     private final ScanCoordination coordination;
-    private final CompletableFuture<ScanResult> result = new CompletableFuture<>();
+    private final CompletableFuture<Result<ScanPage>> result = new CompletableFuture<>();
     private final List<CompletionStage<Outcome<RowPage>>> calls = new ArrayList<>();
 
     /** A scan that goes on after a key, or begins after no bytes. */
@@ -84,7 +85,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     /** The stage may be cancelled, by a caller that has given the scan up. */
-    public CompletionStage<ScanResult> start() {
+    public CompletionStage<Result<ScanPage>> start() {
         port.timers().set(this, alarmNanos(port.clock().monotonicNanos()));
         var _ = result.whenComplete((done, failure) -> {
             if (result.isCancelled()) {
@@ -149,7 +150,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 replyFailed(
                         result,
                         topology,
-                        new LayoutRetry.Otherwise<>(() -> new ScanResult.Failed(failure), 0, scan.deadlineNanos()),
+                        new LayoutRetry.Otherwise<>(() -> new Result.NotApplied<>(failure), 0, scan.deadlineNanos()),
                         newer -> new PendingScan(scan, after, newer, port).start());
                 callOff();
             }
@@ -175,7 +176,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     /** The rows as entries, as many as the answer may have; what does not fit is for the next page. */
-    private ScanResult page(List<KeyedRow> rows, Optional<Key> after) {
+    private Result<ScanPage> page(List<KeyedRow> rows, Optional<Key> after) {
         List<Entry> entries = new ArrayList<>(rows.size());
         long bytes = 0;
         long wallMillis = port.clock().wallMillis();
@@ -188,7 +189,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
             try {
                 entry = entry(keyed);
             } catch (MalformedException e) {
-                return new ScanResult.Failed(FailureMessages.unknownType(
+                return new Result.NotApplied<>(FailureMessages.unknownType(
                         "The scan of key " + KeyText.of(keyed.key()), String.valueOf(e.getMessage())));
             }
             bytes += entry.content().isPresent() ? sizeOf(keyed) : bytesOf(entry);
@@ -229,12 +230,12 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         return bytes + 2L * entry.types().size() + 48L * entry.leftOut().size();
     }
 
-    private ScanResult scanned(List<Entry> entries, Optional<Key> after) {
-        return new ScanResult.Scanned(
-                List.copyOf(entries), after.map(key -> topology.tokens().page(scan.prefix(), scan.range(), key)));
+    private Result<ScanPage> scanned(List<Entry> entries, Optional<Key> after) {
+        return new Result.Done<>(new ScanPage(
+                List.copyOf(entries), after.map(key -> topology.tokens().page(scan.prefix(), scan.range(), key))));
     }
 
-    private void answer(ScanResult answer) {
+    private void answer(Result<ScanPage> answer) {
         reply(result, answer, 0);
         callOff();
     }

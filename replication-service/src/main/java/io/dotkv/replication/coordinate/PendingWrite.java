@@ -5,9 +5,10 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
@@ -37,7 +38,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private final Map<Integer, Fallback> fallbacks;
     private final WriteCoordination coordination;
     private final long spreadUntilNanos;
-    private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
+    private final CompletableFuture<Result<AppliedWrite>> result = new CompletableFuture<>();
     private volatile int coordinator;
     private volatile boolean givenUp;
     private volatile @Nullable NodeId onlyCoordinator;
@@ -67,11 +68,11 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
-    public CompletionStage<WriteResult> start() {
+    public CompletionStage<Result<AppliedWrite>> start() {
         return start(coordination::start);
     }
 
-    private CompletionStage<WriteResult> start(Supplier<List<WriteEffect>> first) {
+    private CompletionStage<Result<AppliedWrite>> start(Supplier<List<WriteEffect>> first) {
         port.timers().set(this, write.deadlineNanos());
         var _ = result.whenComplete((answer, failure) -> {
             if (result.isCancelled()) {
@@ -121,7 +122,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                         new Requests.Apply(topology.placement(), delta, write.requestId(), spreadUntilNanos),
                         outcome -> applied(replica, outcome));
             case WriteEffect.Keep(int replica, Delta delta) -> keep(replica, delta);
-            case WriteEffect.Answer(WriteResult answer) -> answer(answer);
+            case WriteEffect.Answer(Result<AppliedWrite> answer) -> answer(answer);
             case WriteEffect.Unconfirmed(int replica) -> port.unconfirmed(replicas[replica]);
         }
     }
@@ -153,20 +154,22 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     /** Under a newer layout: with the dot that it has got, if it has one. */
-    private CompletionStage<WriteResult> beginAgain(Topology newer, WriteResult failed) {
+    private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer, Result<AppliedWrite> failed) {
         PendingWrite again = new PendingWrite(write, mutation, newer, port);
         StampedWrite made = coordination.assignment();
         NodeId only = onlyCoordinator;
         if (only != null && made == null) {
             return again.startAt(only);
         }
-        return made != null && failed instanceof WriteResult.Unknown unknown
-                ? again.start(() -> again.coordination.goOn(made, unknown.acknowledgedBy()))
+        return made != null
+                        && failed instanceof Result.Unknown<AppliedWrite>(Failure failure)
+                        && failure.detail() instanceof Failure.Progress progress
+                ? again.start(() -> again.coordination.goOn(made, progress.acknowledgedBy()))
                 : mutation.dependsOnState() ? again.startAfterRead() : again.start();
     }
 
     /** Begins a write that only the replica of this node may coordinate. */
-    public CompletionStage<WriteResult> startAt(NodeId node) {
+    public CompletionStage<Result<AppliedWrite>> startAt(NodeId node) {
         onlyCoordinator = node;
         long eligible = IntStream.range(0, replicas.length)
                 .filter(index -> replicas[index].node().equals(node))
@@ -186,7 +189,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     /** Begins when something else has ended, however it ends. */
-    public CompletionStage<WriteResult> startAfter(CompletionStage<Void> first) {
+    public CompletionStage<Result<AppliedWrite>> startAfter(CompletionStage<Void> first) {
         var _ = first.whenComplete((done, failure) -> start());
         return result;
     }
@@ -195,7 +198,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
      * Begins a write that depends on the state of its key. It reads the key at the level of the write, and sends the
      * result to a replica that has answered. Only that one may coordinate.
      */
-    public CompletionStage<WriteResult> startAfterRead() {
+    public CompletionStage<Result<AppliedWrite>> startAfterRead() {
         if (!port.admission().enter(0)) {
             return start(() ->
                     coordination.fail(FailureMessages.overloaded(FailureMessages.subject(write), "too many requests")));
@@ -205,16 +208,16 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 .start(Function.identity())
                 .thenAccept(answer -> {
                     switch (answer) {
-                        case RowResult.Joined joined -> startWith(joined);
-                        case RowResult.Failed(Failure failure) -> {
-                            var _ = start(() -> coordination.fail(failure));
+                        case Result.Done<JoinedRow>(JoinedRow joined) -> startWith(joined);
+                        case Result.Failed<JoinedRow> failed -> {
+                            var _ = start(() -> coordination.fail(failed.failure()));
                         }
                     }
                 });
         return result;
     }
 
-    private void startWith(RowResult.Joined read) {
+    private void startWith(JoinedRow read) {
         int first = IntStream.range(0, replicas.length)
                 .filter(index -> read.answeredBy().contains(replicas[index].node()))
                 .findFirst()
@@ -230,8 +233,8 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         });
     }
 
-    private void answer(WriteResult answer) {
-        if (answer instanceof WriteResult.Applied) {
+    private void answer(Result<AppliedWrite> answer) {
+        if (answer instanceof Result.Done) {
             reply(result, counted(answer), write.sizeBytes());
         } else {
             replyFailed(
@@ -242,7 +245,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         }
     }
 
-    private WriteResult counted(WriteResult answer) {
+    private Result<AppliedWrite> counted(Result<AppliedWrite> answer) {
         port.counters().count(answer);
         return answer;
     }

@@ -7,10 +7,11 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Renewal;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.AckTracker;
 import io.dotkv.replication.route.AckTracker.State;
 import io.dotkv.replication.route.Candidates;
@@ -189,12 +190,7 @@ final class WriteCoordination {
         if (answered) {
             return List.of();
         }
-        return answer(new WriteResult.Unknown(
-                FailureMessages.unknownAtDeadline(subject(), candidates, acks, write.requestId()),
-                storedBy(),
-                candidates.required(),
-                write.requestId(),
-                dot()));
+        return unknown(FailureMessages.unknownAtDeadline(subject(), candidates, acks, write.requestId()));
     }
 
     /** Begins with only these replicas as possible coordinators. */
@@ -283,16 +279,15 @@ final class WriteCoordination {
     private List<WriteEffect> applied() {
         StampedWrite made = Objects.requireNonNull(assignment);
         boolean isUpdate = write.mutation() instanceof Mutation.Typed;
-        return answer(new WriteResult.Applied(
+        return answer(new Result.Done<>(new AppliedWrite(
                 isUpdate ? ContextToken.NONE : tokens.context(partition, shownTo(made)),
                 made.replaced(),
                 storedBy(),
-                write.requestId(),
                 dot(),
                 candidates.fallbacks().entrySet().stream()
                         .filter(fallback -> (keptFor >>> fallback.getKey() & 1) != 0)
                         .map(Map.Entry::getValue)
-                        .toList()));
+                        .toList())));
     }
 
     /**
@@ -316,19 +311,20 @@ final class WriteCoordination {
     private List<WriteEffect> unknown(String last) {
         return answered
                 ? List.of()
-                : answer(new WriteResult.Unknown(
-                        FailureMessages.unknown(subject(), candidates, acks, write.requestId(), last),
-                        storedBy(),
-                        candidates.required(),
-                        write.requestId(),
-                        dot()));
+                : unknown(FailureMessages.unknown(subject(), candidates, acks, write.requestId(), last));
+    }
+
+    private List<WriteEffect> unknown(Failure failure) {
+        return answer(
+                new Result.Unknown<>(failure.with(new Failure.Progress(candidates.required(), storedBy(), dot()))));
     }
 
     private List<WriteEffect> notApplied(Failure failure) {
-        return answer(new WriteResult.NotApplied(failure, candidates.required(), write.requestId()));
+        return answer(new Result.NotApplied<>(
+                failure.with(new Failure.Progress(candidates.required(), List.of(), Optional.empty()))));
     }
 
-    private List<WriteEffect> answer(WriteResult result) {
+    private List<WriteEffect> answer(Result<AppliedWrite> result) {
         answered = true;
         return List.of(new WriteEffect.Answer(result));
     }

@@ -1,7 +1,8 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Candidates;
 
 /** An effect of a write that the shell carries out. Replicas are indexes of its {@link Candidates}. */
@@ -16,7 +17,7 @@ sealed interface WriteEffect {
     record Keep(int replica, Delta delta) implements WriteEffect, RunningCoordination.Call {}
 
     /** Answer the client. */
-    record Answer(WriteResult result) implements WriteEffect, RunningCoordination.Reply {}
+    record Answer(Result<AppliedWrite> result) implements WriteEffect, RunningCoordination.Reply {}
 
     /** The replica did not confirm a write that was assigned: it will have to catch up. */
     record Unconfirmed(int replica) implements WriteEffect {}

@@ -7,11 +7,11 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
-import io.dotkv.replication.api.ExplainResult;
-import io.dotkv.replication.api.ExplainResult.Copy;
-import io.dotkv.replication.api.ExplainResult.Held;
-import io.dotkv.replication.api.ExplainResult.Placed;
-import io.dotkv.replication.api.ExplainResult.Unknown;
+import io.dotkv.replication.api.KeyExplanation;
+import io.dotkv.replication.api.KeyExplanation.Copy;
+import io.dotkv.replication.api.KeyExplanation.Held;
+import io.dotkv.replication.api.KeyExplanation.Placed;
+import io.dotkv.replication.api.KeyExplanation.Unknown;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +56,7 @@ final class Explanation {
     }
 
     /** What is known by now. */
-    ExplainResult.Explained result() {
+    KeyExplanation result() {
         List<Copy> copies = replicas.stream().map(this::copy).toList();
         Map<Boolean, List<Leaf>> all = leavesByPlainness();
         List<Leaf> plain = all.getOrDefault(true, List.of());
@@ -66,7 +66,7 @@ final class Explanation {
         List<DataType> types = Content.typesIn(typed);
         PlacedParts parts = PlacedParts.of(types, typed, replicas, rows);
         List<String> findings = Diagnosis.of(copies, values, unlisted, parts, nameOf);
-        return new ExplainResult.Explained(partition, copies, values, unlisted, types, findings);
+        return new KeyExplanation(partition, copies, values, unlisted, types, findings);
     }
 
     private Copy copy(NodeId node) {
@@ -97,8 +97,8 @@ final class Explanation {
         long bytes = 0;
         for (Leaf leaf : newestFirst) {
             bytes += leaf.payload().length();
-            if (count == ExplainResult.MOST_VALUES
-                    || bytes > (count == 0 ? ExplainResult.MOST_BYTES_OF_NEWEST : ExplainResult.MOST_BYTES)) {
+            if (count == KeyExplanation.MOST_VALUES
+                    || bytes > (count == 0 ? KeyExplanation.MOST_BYTES_OF_NEWEST : KeyExplanation.MOST_BYTES)) {
                 break;
             }
             count++;

@@ -7,7 +7,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.api.ExplainResult;
+import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -43,13 +43,13 @@ public final class PendingExplanation {
         this.deadlineNanos = nowNanos + PATIENCE_NANOS;
     }
 
-    public CompletionStage<ExplainResult> start(Scheduler scheduler) {
+    public CompletionStage<KeyExplanation> start(Scheduler scheduler) {
         List<NodeId> nodes = topology.layout().holdersOf(partition);
         List<ReplicaClient> replicas = topology.all().stream()
                 .filter(replica -> nodes.contains(replica.node()))
                 .toList();
         Explanation explanation = new Explanation(partition, nodes, this::nameOf);
-        CompletableFuture<ExplainResult> result = new CompletableFuture<>();
+        CompletableFuture<KeyExplanation> result = new CompletableFuture<>();
         GatheredAnswers.askWithin(PATIENCE_NANOS, replicas, scheduler, this::read, answers -> {
             answers.forEach((replica, outcome) -> {
                 if (outcome instanceof Outcome.Done<Shown>(Shown shown)) {

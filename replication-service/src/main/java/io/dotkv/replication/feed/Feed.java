@@ -83,7 +83,7 @@ public final class Feed implements AutoCloseable {
     private void run(Function<Moment, List<WatchEffect>> event) {
         RequestPorts requests = shared.requests;
         if (closed.get() || requests.admission().isClosed()) {
-            answer.complete(new Result.Failed<>(STOPPING, false));
+            answer.complete(new Result.NotApplied<>(STOPPING));
             return;
         }
         Topology topology = Objects.requireNonNull(requests.topology().get());

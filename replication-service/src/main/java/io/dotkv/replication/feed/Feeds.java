@@ -62,7 +62,7 @@ public final class Feeds {
     public Result<Feed> open(Watch watch, AnswerSpace space) {
         Topology topology = port.topology().get();
         if (topology == null) {
-            return new Result.Failed<>(FailureMessages.noCluster(SUBJECT), false);
+            return new Result.NotApplied<>(FailureMessages.noCluster(SUBJECT));
         }
         Map<PartitionId, FeedPosition> known;
         try {
@@ -70,10 +70,10 @@ public final class Feeds {
                     ? topology.tokens().feed(token, watch.hash()).positions()
                     : Map.of();
         } catch (TokenCodec.RefusedException e) {
-            return new Result.Failed<>(e.failure(SUBJECT), false);
+            return new Result.NotApplied<>(e.failure(SUBJECT));
         }
         if (!room.tryAcquire()) {
-            return new Result.Failed<>(FailureMessages.overloaded(SUBJECT, MOST_WATCHES + " watches"), false);
+            return new Result.NotApplied<>(FailureMessages.overloaded(SUBJECT, MOST_WATCHES + " watches"));
         }
         List<PartitionId> partitions = watch.filter().isExact()
                 ? List.of(topology.partitionOf(new Key(watch.filter().prefix())))

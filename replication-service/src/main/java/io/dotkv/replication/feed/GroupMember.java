@@ -75,7 +75,7 @@ final class GroupMember {
         Failure.Reason reason = failed.failure().reason();
         if (joined != null) {
             return reason == Failure.Reason.FOREIGN_GROUP ? Optional.of(failed.failure()) : Optional.empty();
-        } else if (reason != Failure.Reason.DEADLINE && !failed.isUnknown()) {
+        } else if (reason != Failure.Reason.DEADLINE && failed instanceof Result.NotApplied) {
             return Optional.of(failed.failure());
         }
         return topology.hasMajority(topology.partitionOf(self.row()))

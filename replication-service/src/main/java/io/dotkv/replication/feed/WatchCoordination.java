@@ -262,6 +262,6 @@ final class WatchCoordination {
     }
 
     private static WatchEffect fail(Failure failure) {
-        return new WatchEffect.Answer(new Result.Failed<>(failure, false));
+        return new WatchEffect.Answer(new Result.NotApplied<>(failure));
     }
 }

@@ -9,7 +9,7 @@ import io.dotkv.proto.replication.v1.PutManyResponse;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.PutResult;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import java.util.ArrayList;
@@ -30,12 +30,11 @@ final class BatchWrites<R, E extends Message, T> implements BatchResults<R, T> {
     /** A put whose condition fails has the current values only if they are small. */
     private static final int CURRENT_BYTES = 16 << 10;
 
-    private static final Status NOT_BEGUN = StatusTable.of(new WriteResult.NotApplied(
-            new Failure(
+    private static final Status NOT_BEGUN = StatusTable.ofWrite(
+            new Result.NotApplied<>(new Failure(
                     Failure.Reason.ANSWER_TOO_LARGE,
-                    "The write was not applied: the answer of the batch is full. Send it in another call."),
-            0,
-            ""));
+                    "The write was not applied: the answer of the batch is full. Send it in another call.")),
+            "");
 
     private final List<E> results;
     private final Function<R, E> ofResponse;

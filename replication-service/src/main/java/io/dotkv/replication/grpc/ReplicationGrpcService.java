@@ -45,6 +45,7 @@ import io.dotkv.replication.api.ReplicationAdmin;
 import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.ConvergenceCodec;
 import io.dotkv.replication.grpc.codec.ExplainCodec;
+import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.dotkv.replication.grpc.codec.ScrubCodec;
@@ -104,7 +105,7 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
         serve(
                 () -> codec.decode(request, deadlineNanos),
                 replication::write,
-                (write, result) -> ReplicationAnswerCodec.expire(result),
+                ReplicationAnswerCodec::expire,
                 unary(out));
     }
 
@@ -184,7 +185,7 @@ public final class ReplicationGrpcService extends ReplicationServiceImplBase {
         serve(
                 () -> ScrubCodec.decode(request),
                 job -> replication.scrub(job, session),
-                (job, result) -> ScrubCodec.report(result),
+                (job, result) -> FailureException.valueOf(result),
                 session);
     }
 

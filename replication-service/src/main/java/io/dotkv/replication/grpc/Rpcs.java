@@ -4,13 +4,11 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.WriteResult;
 import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.grpc.codec.StatusTable;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -110,10 +108,9 @@ public final class Rpcs {
                 out,
                 begin,
                 respond,
-                failed -> failed.isUnknown()
-                        ? new FailureException(new WriteResult.Unknown(
-                                unknown(failed.failure()), List.of(), 0, requestId, Optional.empty()))
-                        : new FailureException(new WriteResult.NotApplied(failed.failure(), 0, requestId)));
+                failed -> new FailureException(StatusTable.ofWrite(
+                        failed instanceof Result.Unknown ? new Result.Unknown<>(unknown(failed.failure())) : failed,
+                        requestId)));
     }
 
     /** Only two codes mean that a write may have been applied. */

@@ -1,8 +1,7 @@
 /**
- * The replication layer between processes: {@link io.dotkv.replication.grpc.ReplicationGrpcService} offers one,
- * {@link io.dotkv.replication.grpc.client.RemoteReplication} uses one. {@code ReplicationRequestCodec} reads requests
- * and checks every field, {@code ReplicationAnswerCodec} writes answers, and {@code StatusTable} alone maps failures to
- * statuses.
+ * The replication layer over gRPC: {@link io.dotkv.replication.grpc.ReplicationGrpcService} offers it.
+ * {@code ReplicationRequestCodec} reads requests and checks every field, {@code ReplicationAnswerCodec} writes answers,
+ * and {@code StatusTable} alone maps failures to statuses.
  */
 @NullMarked
 package io.dotkv.replication.grpc;

@@ -6,32 +6,33 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
-import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.PullPrompt;
-import io.dotkv.replication.api.ReadResult;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.ReplicationAdmin;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.RequestCounters;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
-import io.dotkv.replication.api.ScrubResult;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StorageDirectory;
-import io.dotkv.replication.api.WriteResult;
 import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.coordinate.HeldRequest;
+import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.KeyCatchUp;
 import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.PendingScan;
 import io.dotkv.replication.coordinate.PendingWrite;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.coordinate.RowResult;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.feed.Feeds;
 import io.dotkv.replication.move.FallbackProposer;
@@ -45,9 +46,11 @@ import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -101,8 +104,9 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 counters,
                 settings,
                 () -> topology,
-                this::unconfirmed);
-        this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()));
+                this::unconfirmed,
+                "requests");
+        this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
         this.fallbacks = new FallbackProposer(cluster);
@@ -163,8 +167,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<WriteResult> write(Operation.Write write) {
-        return serve(write, requests, failure -> notApplied(write, failure), current -> {
+    public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
+        return serve(write, requests, counters.writesNotApplied, current -> {
             PartitionId partition = current.partitionOf(write.key());
             Mutation<DotSet> mutation = current.tokens().decode(write.mutation(), partition);
             return newest -> {
@@ -181,49 +185,33 @@ public final class LocalReplication implements Replication, AutoCloseable {
         });
     }
 
-    private WriteResult notApplied(Operation.Write write, Failure failure) {
-        WriteResult result = new WriteResult.NotApplied(failure, 0, write.requestId());
-        counters.count(result);
-        return result;
+    @Override
+    public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
+        return read(read, (joined, current) -> joined.values(read, current));
     }
 
     @Override
-    public CompletionStage<ReadResult> read(Operation.Read read) {
-        return read(read, (joined, current) -> joined.values(read, current), ReadResult.Failed::new);
-    }
-
-    @Override
-    public CompletionStage<ContentResult> content(Operation.Read read) {
-        return read(read, (joined, current) -> joined.content(read), ContentResult.Failed::new);
+    public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
+        return read(read, (joined, current) -> joined.content(read));
     }
 
     /** @param view what the client gets of a row */
-    private <T> CompletionStage<T> read(
-            Operation.Read read, BiFunction<RowResult.Joined, Topology, T> view, Function<Failure, T> failed) {
-        Function<Failure, T> counted = failure -> {
-            counters.readsFailed.increment();
-            return failed.apply(failure);
-        };
-        return serve(read, requests, counted, current -> {
+    private <T> CompletionStage<Result<T>> read(Operation.Read read, BiFunction<JoinedRow, Topology, Result<T>> view) {
+        return serve(read, requests, counters.readsFailed, current -> {
             DotSet session = read.session().isPresent()
                     ? current.tokens().context(read.session().get(), current.partitionOf(read.key()))
                     : DotSet.EMPTY;
-            return newest -> new PendingRead(read, session, newest, requests).start(result -> switch (result) {
-                case RowResult.Joined joined -> {
-                    counters.reads.increment();
-                    yield view.apply(
-                            new RowResult.Joined(
-                                    joined.row().liveAt(ports.clock().wallMillis()), joined.answeredBy()),
-                            newest);
-                }
-                case RowResult.Failed(Failure failure) -> counted.apply(failure);
+            return newest -> new PendingRead(read, session, newest, requests).start(result -> {
+                (result instanceof Result.Done ? counters.reads : counters.readsFailed).increment();
+                return result.flatMap(joined -> view.apply(
+                        new JoinedRow(joined.row().liveAt(ports.clock().wallMillis()), joined.answeredBy()), newest));
             });
         });
     }
 
     @Override
-    public CompletionStage<ScanResult> scan(Operation.Scan scan) {
-        return serve(scan, scans, ScanResult.Failed::new, current -> {
+    public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
+        return serve(scan, scans, null, current -> {
             Bytes after = scan.page().isPresent()
                     ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
                     : Bytes.EMPTY;
@@ -237,49 +225,46 @@ public final class LocalReplication implements Replication, AutoCloseable {
         Function<Topology, CompletionStage<T>> in(Topology topology) throws RefusedException;
     }
 
-    /** Admits a request, and begins it when enough replicas can be reached. */
-    private <T> CompletionStage<T> serve(
-            Operation operation, RequestPorts port, Function<Failure, T> failed, Decode<T> decode) {
-        Topology current = topology;
-        Failure failure;
-        if (port.admission().isClosed()) {
-            failure = FailureMessages.stopping(FailureMessages.subject(operation));
-        } else if (operation.deadlineNanos() - port.clock().monotonicNanos() <= 0) {
-            failure = FailureMessages.expired(FailureMessages.subject(operation));
-        } else if (current == null) {
-            failure = FailureMessages.noCluster(FailureMessages.subject(operation));
-        } else {
+    /**
+     * Admits a request, and begins it when enough replicas can be reached.
+     *
+     * @param refusals counts it if it does not begin
+     */
+    private <T> CompletionStage<Result<T>> serve(
+            Operation operation, RequestPorts port, @Nullable LongAdder refusals, Decode<Result<T>> decode) {
+        Function<String, Failure> refusal = port.admit(operation.sizeBytes(), operation.deadlineNanos());
+        if (refusal == null) {
             try {
-                Function<Topology, CompletionStage<T>> begin = decode.in(current);
-                if (port.admission().enter(operation.sizeBytes())) {
-                    if (current.hasEnough(operation)) {
-                        return begin.apply(current);
-                    }
-                    if (operation instanceof Operation.Write write && write.isSloppy()) {
-                        fallbacks.want(current, current.partitionOf(write.key()));
-                    }
-                    return HeldRequest.hold(operation, current, begin, port);
-                }
-                failure = shed(FailureMessages.subject(operation), port);
+                Topology current = Objects.requireNonNull(topology);
+                return beginOrHold(operation, current, decode.in(current), port);
             } catch (RefusedException refused) {
-                failure = refused.failure(FailureMessages.subject(operation));
+                port.admission().leave(operation.sizeBytes());
+                port.admission().done();
+                refusal = refused::failure;
             }
         }
-        return CompletableFuture.completedFuture(failed.apply(failure));
+        if (refusals != null) {
+            refusals.increment();
+        }
+        return Result.refused(refusal.apply(FailureMessages.subject(operation)));
     }
 
-    private Failure shed(String subject, RequestPorts port) {
-        counters.shed.increment();
-        return port.admission().isClosed()
-                ? FailureMessages.stopping(subject)
-                : FailureMessages.overloaded(subject, port.equals(scans) ? "too many scans" : "too many requests");
+    private <T> CompletionStage<T> beginOrHold(
+            Operation operation, Topology current, Function<Topology, CompletionStage<T>> begin, RequestPorts port) {
+        if (current.hasEnough(operation)) {
+            return begin.apply(current);
+        }
+        if (operation instanceof Operation.Write write && write.isSloppy()) {
+            fallbacks.want(current, current.partitionOf(write.key()));
+        }
+        return HeldRequest.hold(operation, current, begin, port);
     }
 
     @Override
-    public CompletionStage<ScrubResult> scrub(ScrubJob job, ScrubListener listener) {
+    public CompletionStage<Result<ScrubReport>> scrub(ScrubJob job, ScrubListener listener) {
         if (own == null || requests.admission().isClosed()) {
-            return CompletableFuture.completedFuture(new ScrubResult.Failed(
-                    own == null ? FailureMessages.noOwnStorage("The scrub") : FailureMessages.stopping("The scrub")));
+            return Result.refused(
+                    own == null ? FailureMessages.noOwnStorage("The scrub") : FailureMessages.stopping("The scrub"));
         }
         return CompletableFuture.supplyAsync(() -> own.scrub(job, listener), ports.scheduler()::execute)
                 .thenCompose(Function.identity());

@@ -4,13 +4,14 @@ import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
-import io.dotkv.replication.api.ExplainResult;
+import io.dotkv.replication.api.ConvergenceReport;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.PullPrompt;
 import io.dotkv.replication.api.ReplicationAdmin;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationStatus;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.converge.PendingConvergence;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.replication.explain.PendingExplanation;
@@ -66,11 +67,10 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
     }
 
     @Override
-    public CompletionStage<ConvergenceResult> converge(Optional<ConvergenceGoal> goal) {
+    public CompletionStage<Result<ConvergenceReport>> converge(Optional<ConvergenceGoal> goal) {
         Topology current = topology;
         if (current == null || !admission.enter(0)) {
-            return CompletableFuture.completedFuture(
-                    new ConvergenceResult.Failed(refusal("The convergence of all replicas", current)));
+            return Result.refused(refusal("The convergence of all replicas", current));
         }
         return new PendingConvergence(current, goal.orElse(ConvergenceGoal.EMPTY))
                 .start(ports.scheduler())
@@ -78,23 +78,23 @@ final class LocalReplicationAdmin implements ReplicationAdmin {
                 .thenApply(this::pullEverywhereUnlessReached);
     }
 
-    private ConvergenceResult pullEverywhereUnlessReached(ConvergenceResult result) {
-        if (result instanceof ConvergenceResult.Reported reported && !reported.isReached()) {
+    private Result<ConvergenceReport> pullEverywhereUnlessReached(ConvergenceReport report) {
+        if (!report.isReached()) {
             var _ = pullNow();
             others.forEach(prompt::prompt);
         }
-        return result;
+        return new Result.Done<>(report);
     }
 
     @Override
-    public CompletionStage<ExplainResult> explain(Key key) {
+    public CompletionStage<Result<KeyExplanation>> explain(Key key) {
         Topology current = topology;
         return current == null || !admission.enter(0)
-                ? CompletableFuture.completedFuture(
-                        new ExplainResult.Failed(refusal("The explanation of key " + KeyText.of(key), current)))
+                ? Result.refused(refusal("The explanation of key " + KeyText.of(key), current))
                 : new PendingExplanation(key, current, ports.clock().monotonicNanos())
                         .start(ports.scheduler())
-                        .whenComplete((result, failure) -> leave());
+                        .whenComplete((result, failure) -> leave())
+                        .thenApply(Result.Done::new);
     }
 
     private static Failure refusal(String subject, @Nullable Topology current) {

@@ -12,10 +12,10 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
-import io.dotkv.replication.api.ScrubResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.converge.Convergence;
 import io.dotkv.replication.converge.RowRepairer;
 import io.dotkv.replication.coordinate.PendingWrite;
@@ -149,7 +149,7 @@ final class OwnStorage implements RowCheck.Mender {
         Mutation<DotSet> mutation = new Mutation.Replace<>(
                 Optional.of(payload), Optional.of(DotSet.of(dot)), expiresMillis, Mutation.Expected.ANYTHING);
         var _ = new PendingWrite(write, mutation, current, requests).start().whenComplete((result, failure) -> {
-            boolean isApplied = result instanceof WriteResult.Applied;
+            boolean isApplied = result instanceof Result.Done;
             if (!isApplied) {
                 LOG.warn("A scrub could not rewrite key {}: {}", KeyText.of(key), failure == null ? result : failure);
             }
@@ -165,7 +165,7 @@ final class OwnStorage implements RowCheck.Mender {
     }
 
     /** Scrubs what an operator wants to have scrubbed. */
-    CompletionStage<ScrubResult> scrub(ScrubJob job, ScrubListener listener) {
+    CompletionStage<Result<ScrubReport>> scrub(ScrubJob job, ScrubListener listener) {
         return scrubber.order(job, listener);
     }
 

@@ -1,13 +1,12 @@
 package io.dotkv.replication.scrub;
 
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.RequestCounters;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
-import io.dotkv.replication.api.ScrubResult;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -118,15 +117,15 @@ public final class Scrubber {
     }
 
     /** Scrubs what is ordered. */
-    public CompletionStage<ScrubResult> order(ScrubJob order, ScrubListener watcher) {
+    public CompletionStage<Result<ScrubReport>> order(ScrubJob order, ScrubListener watcher) {
         Topology current = topology;
         if (current == null) {
-            return failed(FailureMessages.noCluster("The scrub"));
+            return Result.refused(FailureMessages.noCluster("The scrub"));
         }
         SortedSet<PartitionId> wanted = held(current);
         for (PartitionId partition : order.partitions()) {
             if (!wanted.contains(partition)) {
-                return failed(FailureMessages.notHeld(
+                return Result.refused(FailureMessages.notHeld(
                         "The scrub",
                         partition,
                         current.layout().partitions(),
@@ -137,7 +136,7 @@ public final class Scrubber {
             wanted.retainAll(order.partitions());
         }
         if (isOrderRunning) {
-            return failed(FailureMessages.overloaded("The scrub", "another scrub that was ordered"));
+            return Result.refused(FailureMessages.overloaded("The scrub", "another scrub that was ordered"));
         }
         isOrderRunning = true;
         Ordered ordered = new Ordered(current, order, watcher, new ArrayDeque<>(wanted));
@@ -146,16 +145,12 @@ public final class Scrubber {
         return ordered.result;
     }
 
-    private static CompletionStage<ScrubResult> failed(Failure failure) {
-        return CompletableFuture.completedFuture(new ScrubResult.Failed(failure));
-    }
-
     /** An ordered scrub: partition after partition, and then a wait until damaged rows are mended. */
     private final class Ordered {
         private final ScrubRun run;
         private final ScrubListener watcher;
         private final Deque<PartitionId> left;
-        private final CompletableFuture<ScrubResult> result = new CompletableFuture<>();
+        private final CompletableFuture<Result<ScrubReport>> result = new CompletableFuture<>();
         private boolean isWanted = true;
         private int looks;
 
@@ -195,7 +190,7 @@ public final class Scrubber {
                     || ++looks > LOOKS
                     || !run.isWanted().getAsBoolean()) {
                 isOrderRunning = false;
-                result.complete(new ScrubResult.Done(run.tally().report()));
+                result.complete(new Result.Done<>(run.tally().report()));
                 return;
             }
             for (ScrubTally.DamagedRow row : run.tally().damaged()) {

@@ -293,7 +293,7 @@ final class LockCall {
                 next.accept(value);
                 return;
             } else if (ended instanceof Result.Failed<T> failed) {
-                result.complete(new Result.Failed<>(failed.failure(), failed.isUnknown()));
+                result.complete(failed.retyped());
             } else {
                 result.completeExceptionally(defect);
             }

@@ -238,8 +238,14 @@ public final class PendingTransaction extends Timers.Alarm {
             isOver = true;
         }
         boolean isUnknown = mayBeApplied();
-        String outcome = isUnknown ? " It may have been applied. Retry with the same request id, or read the key." : "";
-        answer(new Result.Failed<>(new Failure(failure.reason(), failure.message() + outcome), isUnknown));
+        answer(
+                isUnknown
+                        ? new Result.Unknown<>(
+                                new Failure(
+                                        failure.reason(),
+                                        failure.message()
+                                                + " It may have been applied. Retry with the same request id, or read the key."))
+                        : new Result.NotApplied<>(failure));
     }
 
     private void answer(Result<Chosen> answer) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Unique numbers from 1 on. Each sequence is a strict counter, of which a node can cache a block. A node reserves one
@@ -88,8 +89,9 @@ public final class Sequences {
 
     private CompletionStage<Result<Block>> await(Bytes name, Request request) {
         RequestAdmission admission = keys.port().admission();
-        if (!admission.enter(name.length())) {
-            return Result.refused(keys.shed(SUBJECT));
+        Function<String, Failure> refusal = keys.port().admit(name.length(), request.deadlineNanos);
+        if (refusal != null) {
+            return Result.refused(refusal.apply(SUBJECT));
         }
         var _ = request.result.whenComplete((answer, cancelled) -> {
             forget(name, request);
@@ -116,7 +118,7 @@ public final class Sequences {
         Scheduler.Cancellable timer = keys.port()
                 .timers()
                 .run(
-                        () -> request.result.complete(new Result.Failed<>(late, false)),
+                        () -> request.result.complete(new Result.NotApplied<>(late)),
                         request.deadlineNanos - keys.port().clock().monotonicNanos());
         var _ = request.result.whenComplete((answer, cancelled) -> timer.cancel());
     }
@@ -173,7 +175,7 @@ public final class Sequences {
                     request,
                     cache.take(request.count, request.after)
                             .<Result<Block>>map(Result.Done::new)
-                            .orElseGet(() -> new Result.Failed<>(neverReturned(request.after), false))));
+                            .orElseGet(() -> new Result.NotApplied<>(neverReturned(request.after)))));
         } else {
             requests.forEach(request -> results.put(request, reserved));
         }

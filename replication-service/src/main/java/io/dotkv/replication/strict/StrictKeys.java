@@ -6,8 +6,6 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.route.FailureMessages;
-import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.replication.strict.paxos.ProposerRoute;
 import io.dotkv.replication.strict.paxos.StrictCall;
@@ -15,9 +13,11 @@ import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.api.strict.TransactionId;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Reads and changes groups of strict keys. Each call is linearizable, and needs a majority of the group's replicas.
@@ -80,17 +80,11 @@ public final class StrictKeys {
     }
 
     private CompletionStage<Result<Chosen>> call(StrictCall call) {
-        Topology topology = port.topology().get();
-        if (port.admission().isClosed()) {
-            return Result.refused(FailureMessages.stopping(call.subject()));
-        } else if (topology == null) {
-            return Result.refused(FailureMessages.noCluster(call.subject()));
-        } else if (call.deadlineNanos() - port.clock().monotonicNanos() <= 0) {
-            return Result.refused(FailureMessages.expired(call.subject()));
-        } else if (!port.admission().enter(call.transaction().sizeBytes())) {
-            return Result.refused(shed(call.subject()));
+        Function<String, Failure> refusal = port.admit(call.transaction().sizeBytes(), call.deadlineNanos());
+        if (refusal != null) {
+            return Result.refused(refusal.apply(call.subject()));
         }
-        PartitionId partition = topology.partitionOf(call.row());
+        PartitionId partition = Objects.requireNonNull(port.topology().get()).partitionOf(call.row());
         ProposerRoute route = route(partition);
         if (call.transaction().isRead()
                 || call.transaction().move().isPresent()
@@ -101,14 +95,6 @@ public final class StrictKeys {
         CompletionStage<Result<Chosen>> result = new PendingTransaction(named, partition, route, port).start();
         var _ = result.whenComplete((answer, cancelled) -> route.close(named.id()));
         return result;
-    }
-
-    /** Counts a request that was not admitted, and says why. */
-    Failure shed(String subject) {
-        port.counters().shed.increment();
-        return port.admission().isClosed()
-                ? FailureMessages.stopping(subject)
-                : FailureMessages.overloaded(subject, "too many requests");
     }
 
     ProposerRoute route(PartitionId partition) {

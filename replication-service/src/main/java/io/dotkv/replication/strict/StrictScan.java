@@ -10,7 +10,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
@@ -139,15 +139,15 @@ public final class StrictScan {
                     deadlineNanos,
                     new ScanRange(start, Bytes.EMPTY, false));
             return rows.scan(scan).thenCompose(result -> switch (result) {
-                case ScanResult.Failed(Failure failure) -> Result.refused(withoutLevels(failure));
-                case ScanResult.Scanned page -> {
+                case Result.Failed<ScanPage> failed -> Result.refused(withoutLevels(failed.failure()));
+                case Result.Done<ScanPage>(ScanPage page) -> {
                     take(scan, page);
                     yield list(ranges.subList(1, ranges.size()), after);
                 }
             });
         }
 
-        private void take(Operation.Scan scan, ScanResult.Scanned page) {
+        private void take(Operation.Scan scan, ScanPage page) {
             page.entries().forEach(entry -> found.add(entry.key()));
             try {
                 if (page.next().isPresent()) {

@@ -11,8 +11,8 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
-import io.dotkv.replication.api.ConvergenceResult.Distance;
+import io.dotkv.replication.api.ConvergenceReport;
+import io.dotkv.replication.api.ConvergenceReport.Distance;
 import io.dotkv.storage.api.PartitionClock;
 import java.util.List;
 import java.util.OptionalInt;
@@ -30,7 +30,7 @@ class ConvergenceRoundTest {
         ConvergenceRound first = new ConvergenceRound(LAYOUT, List.of(A, B), ConvergenceGoal.EMPTY);
         first.told(A, clocks(7, 0));
         first.told(B, clocks(4, 2));
-        ConvergenceResult.Reported apart = first.report();
+        ConvergenceReport apart = first.report();
         assertThat(apart.isReached()).isFalse();
         assertThat(apart.nodes()).containsExactly(distance(A, 2, 1), distance(B, 3, 1));
 
@@ -46,7 +46,7 @@ class ConvergenceRoundTest {
     void whileANodeWasNeverHeardTheGoalIsNotReachedSinceItMayHoldWhatNoOtherHas() {
         ConvergenceRound without = new ConvergenceRound(LAYOUT, List.of(A, B), ConvergenceGoal.EMPTY);
         without.told(A, clocks(3, 3));
-        ConvergenceResult.Reported report = without.report();
+        ConvergenceReport report = without.report();
         assertThat(report.isReached()).isFalse();
         assertThat(report.nodes())
                 .containsExactly(distance(A, 0, 0), new Distance(B, false, OptionalLong.empty(), OptionalInt.empty()));

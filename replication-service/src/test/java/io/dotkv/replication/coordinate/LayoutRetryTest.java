@@ -65,7 +65,8 @@ class LayoutRetryTest {
                         new RequestCounters(),
                         ReplicationSettings.DEFAULTS,
                         () -> known,
-                        replica -> {}),
+                        replica -> {},
+                        "requests"),
                 result);
     }
 

@@ -14,10 +14,11 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.WriteEffect.Apply;
 import io.dotkv.replication.coordinate.WriteEffect.Mutate;
 import io.dotkv.replication.coordinate.WriteEffect.Unconfirmed;
@@ -68,11 +69,11 @@ class MovingPartitionRequestsTest {
     }
 
     private static List<NodeId> acknowledgedBy(List<WriteEffect> effects) {
-        return ((WriteResult.Applied) ((WriteEffect.Answer) effects.getLast()).result()).acknowledgedBy();
+        return ((WriteEffect.Answer) effects.getLast()).result().orElseThrow().acknowledgedBy();
     }
 
     private static Failure failureOf(List<WriteEffect> effects) {
-        return ((WriteResult.NotApplied) ((WriteEffect.Answer) effects.getLast()).result()).failure();
+        return ((Result.NotApplied<AppliedWrite>) ((WriteEffect.Answer) effects.getLast()).result()).failure();
     }
 
     @Test
@@ -114,7 +115,7 @@ class MovingPartitionRequestsTest {
         assertThat(write.applied(3, LOST).getLast())
                 .isInstanceOfSatisfying(
                         WriteEffect.Answer.class,
-                        answer -> assertThat(answer.result()).isInstanceOf(WriteResult.Unknown.class));
+                        answer -> assertThat(answer.result()).isInstanceOf(Result.Unknown.class));
     }
 
     @Test

@@ -15,10 +15,11 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.WriteEffect.Answer;
 import io.dotkv.replication.coordinate.WriteEffect.Apply;
 import io.dotkv.replication.coordinate.WriteEffect.Keep;
@@ -75,15 +76,15 @@ class WriteCoordinationTest {
         Delta row = new Delta(KEY, List.of(DELTA.leaves().getFirst(), beside), context, List.of(DOT));
         WriteCoordination write = started(Consistency.ONE, 0b111);
         assertThat(write.assigned(new StampedWrite(row, 0, true))).contains(new Apply(1, row));
-        WriteResult.Applied applied = (WriteResult.Applied) only(write.ended(DONE));
+        AppliedWrite applied = only(write.ended(DONE)).orElseThrow();
         return TOKENS.context(applied.context(), PARTITION);
     }
 
     @Test
     void nothingIsSentWhenTooFewAreReachable() {
-        WriteResult.NotApplied answer =
+        Result.NotApplied<AppliedWrite> answer =
                 notApplied(coordination(Consistency.QUORUM, 0b010).start());
-        assertThat(answer.required()).isEqualTo(2);
+        assertThat(progress(answer).required()).isEqualTo(2);
         assertThat(answer.failure().reason()).isEqualTo(Failure.Reason.TOO_FEW_REPLICAS);
         assertThat(answer.failure().message())
                 .isEqualTo("The put of key \"cart:42\" was not done: QUORUM needs 2 of the replicas a, b, c, "
@@ -99,7 +100,8 @@ class WriteCoordinationTest {
                 .isEqualTo(new Failure(
                         Failure.Reason.LEVEL_IMPOSSIBLE,
                         "The put of key \"cart:42\" was not done: TWO asks for 2 replicas and the key has only 1 (a)."
-                                + " Ask for ONE or ALL."));
+                                + " Ask for ONE or ALL.",
+                        new Failure.Progress(2, List.of(), Optional.empty())));
     }
 
     @Test
@@ -137,13 +139,12 @@ class WriteCoordinationTest {
         // Not by fallbacks alone: some replica must have it.
         assertThat(write.kept(1, DONE)).isEmpty();
         assertThat(only(write.ended(DONE)))
-                .isEqualTo(new WriteResult.Applied(
+                .isEqualTo(new Result.Done<>(new AppliedWrite(
                         TOKENS.context(PARTITION, DELTA.context()),
                         2,
                         List.of(A),
-                        "id-1",
                         Optional.of(DOT),
-                        List.of(fallback)));
+                        List.of(fallback))));
     }
 
     @Test
@@ -204,10 +205,10 @@ class WriteCoordinationTest {
     @Test
     void afterAnUnknownOutcomeNobodyElseIsAsked() {
         WriteCoordination write = started(Consistency.QUORUM, 0b111);
-        WriteResult.Unknown unknown = unknown(write.ended(LOST));
+        Result.Unknown<AppliedWrite> unknown = unknown(write.ended(LOST));
         assertThat(unknown.failure().reason()).isEqualTo(Failure.Reason.LEVEL_LOST);
-        assertThat(unknown.acknowledgedBy()).isEmpty();
-        assertThat(unknown.dot()).isEmpty();
+        assertThat(progress(unknown).acknowledgedBy()).isEmpty();
+        assertThat(progress(unknown).dot()).isEmpty();
         assertThat(unknown.failure().message()).contains("unknown outcome", "request id \"id-1\"");
     }
 
@@ -218,10 +219,10 @@ class WriteCoordinationTest {
         assertThat(write.applied(1, refused(Reason.STALE_PLACEMENT))).containsExactly(new Unconfirmed(1));
         List<WriteEffect> effects = write.applied(2, LOST);
         assertThat(effects).first().isEqualTo(new Unconfirmed(2));
-        WriteResult.Unknown unknown = unknown(effects.subList(1, 2));
-        assertThat(unknown.acknowledgedBy()).containsExactly(A);
-        assertThat(unknown.required()).isEqualTo(2);
-        assertThat(unknown.dot()).contains(DOT);
+        Result.Unknown<AppliedWrite> unknown = unknown(effects.subList(1, 2));
+        assertThat(progress(unknown).acknowledgedBy()).containsExactly(A);
+        assertThat(progress(unknown).required()).isEqualTo(2);
+        assertThat(progress(unknown).dot()).contains(DOT);
         assertThat(unknown.failure().message()).contains("c: the connection broke");
     }
 
@@ -229,9 +230,9 @@ class WriteCoordinationTest {
     void atTheDeadlineTheOutcomeIsUnknownAndLaterAcknowledgementsChangeNothing() {
         WriteCoordination write = assigned(Consistency.QUORUM, 0b111);
         write.ended(DONE);
-        WriteResult.Unknown unknown = unknown(write.expired());
+        Result.Unknown<AppliedWrite> unknown = unknown(write.expired());
         assertThat(unknown.failure().reason()).isEqualTo(Failure.Reason.DEADLINE);
-        assertThat(unknown.acknowledgedBy()).containsExactly(A);
+        assertThat(progress(unknown).acknowledgedBy()).containsExactly(A);
         assertThat(write.applied(1, DONE)).isEmpty();
         assertThat(write.expired()).isEmpty();
     }
@@ -239,7 +240,7 @@ class WriteCoordinationTest {
     @Test
     void aDotThatIsAssignedAfterTheDeadlineIsStillCarriedToTheOthers() {
         WriteCoordination write = started(Consistency.QUORUM, 0b111);
-        assertThat(unknown(write.expired()).dot()).isEmpty();
+        assertThat(progress(unknown(write.expired())).dot()).isEmpty();
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Apply(1, DELTA), new Apply(2, DELTA));
         assertThat(write.ended(DONE)).isEmpty();
         assertThat(write.applied(1, LOST)).containsExactly(new Unconfirmed(1));
@@ -284,14 +285,15 @@ class WriteCoordinationTest {
                         ? write.expired()
                         : event == 0 ? write.ended(outcome) : write.applied(event, outcome);
                 for (WriteEffect effect : effects) {
-                    if (effect instanceof Answer(WriteResult result)) {
+                    if (effect instanceof Answer(Result<AppliedWrite> result)) {
                         answers++;
                         if (done.size() >= level.required(3)) {
                             assertThat(result).isEqualTo(applied(done.toArray(new NodeId[0])));
                         } else {
                             assertThat(isDeadline || 3 - failed < level.required(3))
                                     .isTrue();
-                            assertThat(((WriteResult.Unknown) result).acknowledgedBy())
+                            assertThat(progress((Result.Unknown<AppliedWrite>) result)
+                                            .acknowledgedBy())
                                     .containsExactlyElementsOf(done);
                         }
                     }
@@ -322,24 +324,28 @@ class WriteCoordinationTest {
                 KEY, Optional.of(Bytes.utf8("v")), Optional.empty(), Consistency.QUORUM, "id-1", 1000);
     }
 
-    private static WriteResult applied(NodeId... by) {
-        return new WriteResult.Applied(
-                TOKENS.context(PARTITION, DELTA.context()), 2, List.of(by), "id-1", Optional.of(DOT));
+    private static Result<AppliedWrite> applied(NodeId... by) {
+        return new Result.Done<>(new AppliedWrite(
+                TOKENS.context(PARTITION, DELTA.context()), 2, List.of(by), Optional.of(DOT), List.of()));
+    }
+
+    private static Failure.Progress progress(Result.Failed<AppliedWrite> failed) {
+        return (Failure.Progress) failed.failure().detail();
     }
 
     private static Outcome<Long> refused(Reason reason) {
         return Outcome.refused(new Refusal(reason, 9, "the detail"));
     }
 
-    private static WriteResult.NotApplied notApplied(List<WriteEffect> effects) {
-        return (WriteResult.NotApplied) only(effects);
+    private static Result.NotApplied<AppliedWrite> notApplied(List<WriteEffect> effects) {
+        return (Result.NotApplied<AppliedWrite>) only(effects);
     }
 
-    private static WriteResult.Unknown unknown(List<WriteEffect> effects) {
-        return (WriteResult.Unknown) only(effects);
+    private static Result.Unknown<AppliedWrite> unknown(List<WriteEffect> effects) {
+        return (Result.Unknown<AppliedWrite>) only(effects);
     }
 
-    private static WriteResult only(List<WriteEffect> effects) {
+    private static Result<AppliedWrite> only(List<WriteEffect> effects) {
         assertThat(effects).hasSize(1);
         return ((Answer) effects.getFirst()).result();
     }

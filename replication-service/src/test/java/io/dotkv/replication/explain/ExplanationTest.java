@@ -12,8 +12,8 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.types.DataType;
-import io.dotkv.replication.api.ExplainResult;
-import io.dotkv.replication.api.ExplainResult.Placed;
+import io.dotkv.replication.api.KeyExplanation;
+import io.dotkv.replication.api.KeyExplanation.Placed;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -34,7 +34,7 @@ class ExplanationTest {
         for (NodeId node : List.of(A, B, C)) {
             explanation.has(node, row(DotSet.upTo(ONE, 4), leaf(ONE, 4)), true);
         }
-        ExplainResult.Explained result = explanation.result();
+        KeyExplanation result = explanation.result();
         assertThat(result.values()).singleElement().satisfies(value -> {
             assertThat(value.on()).containsExactly(A, B, C);
             assertThat(value.takenBy()).isEqualTo("a");
@@ -64,7 +64,7 @@ class ExplanationTest {
         for (NodeId node : List.of(A, B, C)) {
             explanation.has(node, row(all, leaf(ONE, 4), leaf(ONE, 5), leaf(TWO, 1)), true);
         }
-        ExplainResult.Explained result = explanation.result();
+        KeyExplanation result = explanation.result();
         assertThat(result.values())
                 .allSatisfy(value -> assertThat(value.concurrentWith()).hasSize(2));
         assertThat(result.findings())
@@ -106,10 +106,10 @@ class ExplanationTest {
         explanation.has(A, row(all, elements), true);
         explanation.has(B, row(all, Arrays.copyOf(elements, 9_998)), true);
         explanation.has(C, row(DotSet.upTo(ONE, 9_999), Arrays.copyOf(elements, 9_999)), true);
-        ExplainResult.Explained result = explanation.result();
+        KeyExplanation result = explanation.result();
         assertThat(result.values()).isEmpty();
         assertThat(result.types()).containsExactly(DataType.ADD_WINS_SET);
-        assertThat(result.copies().getFirst()).isEqualTo(new ExplainResult.Held(A, List.of(), 0, 0, 10_000, true));
+        assertThat(result.copies().getFirst()).isEqualTo(new KeyExplanation.Held(A, List.of(), 0, 0, 10_000, true));
         assertThat(result.findings())
                 .anySatisfy(text -> assertThat(text).contains("data types (add-wins-set) with 9998 parts"))
                 .anySatisfy(text -> assertThat(text).contains("a still shows 2 parts", "removed or replaced"))
@@ -135,10 +135,10 @@ class ExplanationTest {
         for (NodeId node : List.of(A, B, C)) {
             explanation.has(node, row(DotSet.upTo(ONE, 5_000), values), true);
         }
-        ExplainResult.Explained result = explanation.result();
+        KeyExplanation result = explanation.result();
         assertThat(result.values())
-                .hasSize(ExplainResult.MOST_VALUES)
-                .allSatisfy(value -> assertThat(value.concurrentWith()).hasSize(ExplainResult.MOST_VALUES - 1));
+                .hasSize(KeyExplanation.MOST_VALUES)
+                .allSatisfy(value -> assertThat(value.concurrentWith()).hasSize(KeyExplanation.MOST_VALUES - 1));
         assertThat(result.values().getFirst().leaf()).isEqualTo(values[4_999]);
         assertThat(result.unlisted()).isEqualTo(4_900);
         assertThat(result.findings())

@@ -119,7 +119,7 @@ class WatchCoordinationTest {
     }
 
     private static Answer failed(Failure failure) {
-        return new Answer(new Result.Failed<>(failure, false));
+        return new Answer(new Result.NotApplied<>(failure));
     }
 
     /** The replica had one event, and the consumer was told that it has caught up. */
@@ -246,7 +246,7 @@ class WatchCoordinationTest {
     void aRefusedJoinEndsTheWatch() {
         var _ = joining();
         Failure foreign = new Failure(Failure.Reason.FOREIGN_GROUP, "The group is of another user.");
-        assertThat(core.joined(new Result.Failed<>(foreign, false), now)).containsExactly(failed(foreign));
+        assertThat(core.joined(new Result.NotApplied<>(foreign), now)).containsExactly(failed(foreign));
     }
 
     private ConsumerGroups.Candidate joining() {

@@ -6,12 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
 import com.google.rpc.ErrorInfo;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Key;
-import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
-import io.dotkv.kernel.types.Step;
-import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.CounterChange;
@@ -32,14 +27,6 @@ import io.dotkv.proto.replication.v1.SetChange;
 import io.dotkv.proto.replication.v1.UpdateRequest;
 import io.dotkv.proto.replication.v1.UpdateResponse;
 import io.dotkv.proto.replication.v1.WriteOutcome;
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContentResult;
-import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
-import io.dotkv.replication.grpc.client.RemoteReplication;
-import io.dotkv.storage.api.Mutation;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -178,40 +165,6 @@ class DataTypesServiceTest {
         assertThat(Statuses.detail(status, ErrorInfo.class).getReason()).isEqualTo("CHANGE_IMPOSSIBLE");
         assertThat(Statuses.detail(status, WriteOutcome.class).getOutcome())
                 .isEqualTo(io.dotkv.proto.replication.v1.Outcome.NOT_APPLIED);
-    }
-
-    @Test
-    void theRemoteFormDoesWhatTheLocalOneDoes() {
-        RemoteReplication remote = new RemoteReplication(node.served().channel(), SingleNode.CLOCK);
-        List<Bytes> field = List.of(Bytes.utf8("f"));
-        List<Step> steps = List.of(
-                new Step(new Place(List.of(), DataType.COUNTER), new TypeChange.Clear()),
-                new Step(new Place(List.of(), DataType.COUNTER), new TypeChange.Increase(3)),
-                new Step(new Place(List.of(), DataType.ADD_WINS_SET), new TypeChange.Remove(Bytes.utf8("a"))),
-                new Step(new Place(List.of(), DataType.ADD_WINS_SET), new TypeChange.Add(Bytes.utf8("b"))),
-                new Step(new Place(List.of(), DataType.MAP), new TypeChange.Remove(Bytes.utf8("old"))),
-                new Step(new Place(field, DataType.ENABLE_WINS_FLAG), new TypeChange.Switch(true)),
-                new Step(new Place(field, DataType.REGISTER), new TypeChange.Put(Bytes.utf8("v"))));
-        assertThat(await(remote.write(write(steps)))).isInstanceOf(WriteResult.Applied.class);
-        Operation.Read read = new Operation.Read(Key.of("remote"), Consistency.ONE, soon());
-        ContentResult local = await(node.replication().content(read));
-        assertThat(await(remote.content(read))).isEqualTo(local);
-        assertThat(((ContentResult.Answered) local).content().types())
-                .containsExactly(DataType.COUNTER, DataType.ADD_WINS_SET, DataType.MAP);
-        assertThat(await(remote.write(write(steps.reversed())))).isInstanceOf(WriteResult.NotApplied.class);
-    }
-
-    private static Operation.Write write(List<Step> steps) {
-        return new Operation.Write(
-                Key.of("remote"), new Mutation.Typed<>(new Update(steps)), Consistency.ONE, "r", soon());
-    }
-
-    private static long soon() {
-        return SingleNode.CLOCK.monotonicNanos() + TimeUnit.SECONDS.toNanos(10);
-    }
-
-    private static <T> T await(java.util.concurrent.CompletionStage<T> stage) {
-        return stage.toCompletableFuture().join();
     }
 
     private static UpdateRequest.Builder update(String key) {

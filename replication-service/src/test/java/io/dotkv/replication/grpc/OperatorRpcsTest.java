@@ -21,10 +21,11 @@ import io.dotkv.proto.replication.v1.ExplainResponse;
 import io.dotkv.proto.replication.v1.PullNowRequest;
 import io.dotkv.proto.replication.v1.Vote;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
-import io.dotkv.replication.api.ConvergenceResult.Distance;
-import io.dotkv.replication.api.ExplainResult;
+import io.dotkv.replication.api.ConvergenceReport;
+import io.dotkv.replication.api.ConvergenceReport.Distance;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyExplanation;
+import io.dotkv.replication.api.Result;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -48,13 +49,13 @@ class OperatorRpcsTest {
 
     @Test
     void aReportComesBackWithAGoalThatTheNextCallPassesOn() throws Exception {
-        behind.convergence.complete(new ConvergenceResult.Reported(
+        behind.convergence.complete(new Result.Done<>(new ConvergenceReport(
                 ConvergenceGoal.EMPTY,
                 false,
                 List.of(
                         new Distance(new NodeId("a"), true, OptionalLong.of(0), OptionalInt.of(0)),
                         new Distance(new NodeId("b"), true, OptionalLong.of(1203), OptionalInt.of(12)),
-                        new Distance(new NodeId("c"), false, OptionalLong.empty(), OptionalInt.empty()))));
+                        new Distance(new NodeId("c"), false, OptionalLong.empty(), OptionalInt.empty())))));
         ConvergeResponse first = served.blocking().converge(ConvergeRequest.getDefaultInstance());
         assertThat(first.getConvergence()).isEqualTo(Convergence.NOT_CONVERGED);
         assertThat(first.getNodes(1).getMissingEvents()).isEqualTo(1203);
@@ -83,7 +84,7 @@ class OperatorRpcsTest {
     @Test
     void withoutAClusterItSaysSo() {
         behind.convergence.complete(
-                new ConvergenceResult.Failed(new Failure(Failure.Reason.NO_CLUSTER, "No cluster has formed.")));
+                new Result.NotApplied<>(new Failure(Failure.Reason.NO_CLUSTER, "No cluster has formed.")));
         StatusRuntimeException refused = catchThrowableOfType(
                 StatusRuntimeException.class, () -> served.blocking().converge(ConvergeRequest.getDefaultInstance()));
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
@@ -101,15 +102,15 @@ class OperatorRpcsTest {
         Leaf leaf = new Leaf(
                 new Dot(new Actor(1, 2), 3), Bytes.EMPTY, HybridTime.ofMillis(1234), Bytes.utf8("three apples"));
         NodeId a = new NodeId("a");
-        behind.explanation.complete(new ExplainResult.Explained(
+        behind.explanation.complete(new Result.Done<>(new KeyExplanation(
                 new PartitionId(0),
                 List.of(
-                        new ExplainResult.Held(a, List.of(leaf), 3, 36, 2, true),
-                        new ExplainResult.Unknown(new NodeId("b"), "gone")),
-                List.of(new ExplainResult.Placed(leaf, "a", List.of(a), List.of(), List.of(), List.of())),
+                        new KeyExplanation.Held(a, List.of(leaf), 3, 36, 2, true),
+                        new KeyExplanation.Unknown(new NodeId("b"), "gone")),
+                List.of(new KeyExplanation.Placed(leaf, "a", List.of(a), List.of(), List.of(), List.of())),
                 2,
                 List.of(DataType.COUNTER),
-                List.of("One thing.", "And another.")));
+                List.of("One thing.", "And another."))));
         ExplainResponse response = served.blocking()
                 .explain(ExplainRequest.newBuilder().setKey("k").build());
         assertThat(response.hasPartition()).isTrue();

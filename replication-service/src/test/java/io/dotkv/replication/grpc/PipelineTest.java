@@ -9,10 +9,11 @@ import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.WriteOutcome;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
@@ -101,9 +102,9 @@ class PipelineTest {
         client.put(1);
         client.put(2);
         asked(2);
-        replication.writeOf("r2").complete(applied("r2"));
+        replication.writeOf("r2").complete(applied());
         assertThat(client.answer().getId()).isEqualTo(2);
-        replication.writeOf("r1").complete(applied("r1"));
+        replication.writeOf("r1").complete(applied());
         assertThat(client.answer().getPut().getRequestId()).isEqualTo("r1");
     }
 
@@ -114,8 +115,10 @@ class PipelineTest {
         client.put(1);
         replication
                 .writeOf("r1")
-                .complete(new WriteResult.NotApplied(
-                        new Failure(Failure.Reason.TOO_FEW_REPLICAS, "The put was not done."), 2, "r1"));
+                .complete(new Result.NotApplied<>(new Failure(
+                        Failure.Reason.TOO_FEW_REPLICAS,
+                        "The put was not done.",
+                        new Failure.Progress(2, List.of(), Optional.empty()))));
         PipelineResponse failed = client.answer();
         assertThat(failed.getFailure().getCode()).isEqualTo(14);
         assertThat(failed.getFailure().getMessage()).isEqualTo("The put was not done.");
@@ -130,7 +133,7 @@ class PipelineTest {
         client.requests.join().onNext(PipelineRequest.newBuilder().setId(2).build());
         assertThat(client.answer().getFailure().getCode()).isEqualTo(3);
         client.put(3);
-        replication.writeOf("r3").complete(applied("r3"));
+        replication.writeOf("r3").complete(applied());
         assertThat(client.answer().hasPut()).isTrue();
     }
 
@@ -143,7 +146,7 @@ class PipelineTest {
         }
         asked(IN_FLIGHT);
         assertThat(replication.asked.poll(100, TimeUnit.MILLISECONDS)).isNull();
-        replication.writeOf("r0").complete(applied("r0"));
+        replication.writeOf("r0").complete(applied());
         asked(1);
         assertThat(replication.asked.poll(100, TimeUnit.MILLISECONDS)).isNull();
     }
@@ -152,7 +155,7 @@ class PipelineTest {
     void aClientThatDoesNotReadItsAnswersIsNotListenedTo() throws Exception {
         Client client = open();
         for (int id = 0; id < 40 * IN_FLIGHT; id++) {
-            replication.writeOf("r" + id).complete(applied("r" + id));
+            replication.writeOf("r" + id).complete(applied());
             client.put(id);
         }
         int taken = 0;
@@ -174,10 +177,10 @@ class PipelineTest {
         client.put(2);
         client.requests.join().onCompleted();
         asked(2);
-        replication.writeOf("r1").complete(applied("r1"));
+        replication.writeOf("r1").complete(applied());
         client.answer();
         assertThat(client.end).isNotDone();
-        replication.writeOf("r2").complete(applied("r2"));
+        replication.writeOf("r2").complete(applied());
         client.answer();
         assertThat(client.end.get(10, TimeUnit.SECONDS)).isEqualTo("completed");
     }
@@ -197,7 +200,7 @@ class PipelineTest {
             for (int answered = 0; answered < count; answered++) {
                 Operation.Write write = (Operation.Write) replication.asked.poll(10, TimeUnit.SECONDS);
                 assertThat(write).isNotNull();
-                threads.execute(() -> replication.writeOf(write.requestId()).complete(applied(write.requestId())));
+                threads.execute(() -> replication.writeOf(write.requestId()).complete(applied()));
             }
         }
         for (int answered = 0; answered < count; answered++) {
@@ -234,7 +237,8 @@ class PipelineTest {
         }
     }
 
-    private static WriteResult applied(String requestId) {
-        return new WriteResult.Applied(new ContextToken("context"), 0, List.of(), requestId, Optional.empty());
+    private static Result<AppliedWrite> applied() {
+        return new Result.Done<>(
+                new AppliedWrite(new ContextToken("context"), 0, List.of(), Optional.empty(), List.of()));
     }
 }

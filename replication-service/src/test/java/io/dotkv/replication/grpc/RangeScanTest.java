@@ -15,7 +15,7 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,7 @@ class RangeScanTest {
         Operation.Write internal = new Operation.Write(
                 new Key(Key.RESERVED), Optional.of(Bytes.EMPTY), Optional.empty(), Consistency.ONE, "id", deadline);
         assertThat(node.replication().write(internal).toCompletableFuture().join())
-                .isInstanceOf(WriteResult.Applied.class);
+                .isInstanceOf(Result.Done.class);
     }
 
     @ParameterizedTest

@@ -1,14 +1,15 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
-import io.dotkv.replication.api.ScrubResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.simulation.history.TraceText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
@@ -53,27 +54,27 @@ final class ObservedReplication implements Replication {
     }
 
     @Override
-    public CompletionStage<WriteResult> write(Operation.Write write) {
+    public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
         return timed(write, "write " + write.requestId(), replication.write(write));
     }
 
     @Override
-    public CompletionStage<ReadResult> read(Operation.Read read) {
+    public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
         return timed(read, "a read of " + TraceText.of(read.key()), replication.read(read));
     }
 
     @Override
-    public CompletionStage<ContentResult> content(Operation.Read read) {
+    public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
         return timed(read, "a read of all of " + TraceText.of(read.key()), replication.content(read));
     }
 
     @Override
-    public CompletionStage<ScanResult> scan(Operation.Scan scan) {
+    public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
         return timed(scan, "a scan", replication.scan(scan));
     }
 
     @Override
-    public CompletionStage<ScrubResult> scrub(ScrubJob order, ScrubListener watcher) {
+    public CompletionStage<Result<ScrubReport>> scrub(ScrubJob order, ScrubListener watcher) {
         return replication.scrub(order, watcher);
     }
 }

@@ -2,11 +2,12 @@ package io.dotkv.simulation.workload;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.api.Mutation;
@@ -56,13 +57,13 @@ public final class ExpiryClient implements CheckedClients {
                 ports.world().time().wallMillis() + ports.random().nextInt(30_000));
         Mutation<ContextToken> mutation = new Mutation.Replace<>(
                 Optional.of(Bytes.utf8(id)), Optional.empty(), put.expiresMillis, Mutation.Expected.ANYTHING);
-        ports.<WriteResult>call(
+        ports.<Result<AppliedWrite>>call(
                 "put " + id,
                 2_000 * ClientPorts.MILLI,
                 (node, deadlineNanos) -> node.replication()
                         .write(new Operation.Write(put.key, mutation, Consistency.QUORUM, id, deadlineNanos)),
                 result -> {
-                    if (result.orElse(null) instanceof WriteResult.Applied applied
+                    if (result.orElse(null) instanceof Result.Done<AppliedWrite>(AppliedWrite applied)
                             && applied.acknowledgedBy().size() > ports.history().losses()) {
                         written.add(put);
                     }
@@ -77,7 +78,7 @@ public final class ExpiryClient implements CheckedClients {
                 (node, deadlineNanos) -> node.replication()
                         .read(new Operation.Read(put.key, Consistency.QUORUM, deadlineNanos))
                         .thenAccept(result -> {
-                            if (result instanceof ReadResult.Answered answer) {
+                            if (result instanceof Result.Done<PlainValues>(PlainValues answer)) {
                                 check(
                                         put,
                                         !answer.values().isEmpty(),

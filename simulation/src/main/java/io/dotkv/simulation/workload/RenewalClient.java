@@ -5,11 +5,12 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.api.Mutation;
@@ -37,7 +38,7 @@ final class RenewalClient implements CheckedClients {
 
     private static final class Session {
         private final Key key;
-        private final WriteResult.Applied put;
+        private final AppliedWrite put;
 
         /** The instants of the last round with an acknowledgement. */
         private final TreeSet<Long> acknowledged = new TreeSet<>();
@@ -48,7 +49,7 @@ final class RenewalClient implements CheckedClients {
         private boolean mayBeGone;
         private boolean isDeleted;
 
-        Session(Key key, WriteResult.Applied put, long expiresMillis) {
+        Session(Key key, AppliedWrite put, long expiresMillis) {
             this.key = key;
             this.put = put;
             acknowledged.add(expiresMillis);
@@ -109,7 +110,7 @@ final class RenewalClient implements CheckedClients {
                     .thenAccept(result -> {
                         if (promised(result).isPresent()) {
                             acknowledged.add(instant);
-                        } else if (!(result.orElse(null) instanceof WriteResult.NotApplied)) {
+                        } else if (!(result.orElse(null) instanceof Result.NotApplied<AppliedWrite>)) {
                             session.unknown.add(instant);
                         }
                     }));
@@ -135,17 +136,17 @@ final class RenewalClient implements CheckedClients {
                 ports.nodes().stream().anyMatch(node -> node.clock().highestWallMillis() - 5_000 > first);
     }
 
-    private Optional<WriteResult.Applied> promised(Optional<WriteResult> result) {
-        return result.orElse(null) instanceof WriteResult.Applied applied
+    private Optional<AppliedWrite> promised(Optional<Result<AppliedWrite>> result) {
+        return result.orElse(null) instanceof Result.Done<AppliedWrite>(AppliedWrite applied)
                         && applied.acknowledgedBy().size() > ports.history().losses()
                 ? Optional.of(applied)
                 : Optional.empty();
     }
 
-    private CompletableFuture<Optional<WriteResult>> write(Key key, Mutation<ContextToken> mutation) {
+    private CompletableFuture<Optional<Result<AppliedWrite>>> write(Key key, Mutation<ContextToken> mutation) {
         String id = "session-" + ++requests;
-        CompletableFuture<Optional<WriteResult>> result = new CompletableFuture<>();
-        ports.<WriteResult>call(
+        CompletableFuture<Optional<Result<AppliedWrite>>> result = new CompletableFuture<>();
+        ports.<Result<AppliedWrite>>call(
                 "write " + id,
                 TIMEOUT_NANOS,
                 (node, deadlineNanos) -> node.replication()
@@ -163,7 +164,7 @@ final class RenewalClient implements CheckedClients {
                         .read(new Operation.Read(session.key, Consistency.QUORUM, deadlineNanos))
                         .thenAccept(result -> {
                             // An answer that the client has given up can meet later renewals.
-                            if (!end.isDone() && result instanceof ReadResult.Answered answer) {
+                            if (!end.isDone() && result instanceof Result.Done<PlainValues>(PlainValues answer)) {
                                 check(session, answer.values(), node.clock().wallMillis(), isAtRest);
                             }
                         }),

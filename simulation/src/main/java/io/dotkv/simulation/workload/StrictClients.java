@@ -136,7 +136,7 @@ public final class StrictClients implements CheckedClients {
                             ports.world()
                                     .trace()
                                     .event("strict", failed.failure().message());
-                            onFailure.accept(failed.isUnknown());
+                            onFailure.accept(failed instanceof Result.Unknown);
                         }
                         case null -> onFailure.accept(true);
                     }

@@ -19,9 +19,9 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubReport;
-import io.dotkv.replication.api.ScrubResult;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.simulation.ScriptedClient;
@@ -147,9 +147,9 @@ class DamagedDisksTest {
     }
 
     private ScrubReport scrub(ScriptedNode node) {
-        ScrubResult result = c.await(node.replication().scrub(new ScrubJob(Set.of(), 0), soFar -> true));
-        assertThat(result).isInstanceOf(ScrubResult.Done.class);
-        return ((ScrubResult.Done) result).report();
+        Result<ScrubReport> result = c.await(node.replication().scrub(new ScrubJob(Set.of(), 0), soFar -> true));
+        assertThat(result).isInstanceOf(Result.Done.class);
+        return result.orElseThrow();
     }
 
     private Row row(ScriptedNode node, String key) {
@@ -308,7 +308,7 @@ class DamagedDisksTest {
     @Test
     void whatIsWrittenDuringAScrubIsNoDifference() {
         start();
-        CompletionStage<ScrubResult> scrub =
+        CompletionStage<Result<ScrubReport>> scrub =
                 c.node("n1").replication().scrub(new ScrubJob(Set.of(), 20_000), soFar -> true);
         for (int round = 0; round < 20; round++) {
             for (int key = 0; key < KEYS; key += 3) {
@@ -317,7 +317,7 @@ class DamagedDisksTest {
             }
             c.pass(SECOND);
         }
-        ScrubReport report = ((ScrubResult.Done) c.await(scrub)).report();
+        ScrubReport report = c.await(scrub).orElseThrow();
         assertThat(report.isDamageFound()).as(report.toString()).isFalse();
     }
 
@@ -341,11 +341,11 @@ class DamagedDisksTest {
     @Test
     void whoScrubsAPartitionThatThereIsNotIsToldSo() {
         start();
-        ScrubResult result =
+        Result<ScrubReport> result =
                 c.await(c.node("n1").replication().scrub(new ScrubJob(Set.of(new PartitionId(77)), 0), soFar -> true));
         assertThat(result)
                 .isInstanceOfSatisfying(
-                        ScrubResult.Failed.class,
+                        Result.Failed.class,
                         failed -> assertThat(failed.failure().message())
                                 .contains("there is no partition 77; they are 0 to 3"));
     }

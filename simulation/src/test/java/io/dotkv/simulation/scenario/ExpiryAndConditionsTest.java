@@ -11,12 +11,12 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContentResult;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.storage.api.Mutation;
@@ -45,13 +45,13 @@ class ExpiryAndConditionsTest {
         return n1.machine().clock().wallMillis() + 1000L * seconds;
     }
 
-    private WriteResult write(ScriptedNode node, String key, Mutation<ContextToken> mutation, String id) {
+    private Result<AppliedWrite> write(ScriptedNode node, String key, Mutation<ContextToken> mutation, String id) {
         return c.await(node.replication()
                 .write(new Operation.Write(Key.of(key), mutation, Consistency.QUORUM, id, node.deadlineNanos())));
     }
 
     private void write(String key, Mutation<ContextToken> mutation) {
-        assertThat(write(n1, key, mutation, "w" + writes++)).isInstanceOf(WriteResult.Applied.class);
+        assertThat(write(n1, key, mutation, "w" + writes++)).isInstanceOf(Result.Done.class);
     }
 
     private static Mutation<ContextToken> put(long expiresMillis) {
@@ -66,8 +66,8 @@ class ExpiryAndConditionsTest {
     }
 
     private Content read(ScriptedNode node, Consistency level) {
-        return ((ContentResult.Answered) c.await(
-                        node.replication().content(new Operation.Read(Key.of("k"), level, node.deadlineNanos()))))
+        return c.await(node.replication().content(new Operation.Read(Key.of("k"), level, node.deadlineNanos())))
+                .orElseThrow()
                 .content();
     }
 
@@ -126,7 +126,7 @@ class ExpiryAndConditionsTest {
         update(DataType.COUNTER, new TypeChange.Increase(1), in(1));
         assertThat(read(n1, Consistency.QUORUM).counter()).hasValue(1);
         assertThat(write(n1, "k", new Mutation.Typed<>(Update.renewal(0)), "refused"))
-                .isInstanceOf(WriteResult.NotApplied.class);
+                .isInstanceOf(Result.NotApplied.class);
         c.pass(2 * SECOND);
         write("k", new Mutation.Typed<>(Update.renewal(0)));
         c.pass(60 * SECOND);
@@ -159,12 +159,12 @@ class ExpiryAndConditionsTest {
         Mutation<ContextToken> ifAbsent = new Mutation.Replace<>(
                 Optional.of(Bytes.utf8("v")), Optional.empty(), 0, new Mutation.Expected(true, false, false));
         c.cut("n1", "n3");
-        assertThat(write(n1, "k", ifAbsent, "first")).isInstanceOf(WriteResult.Applied.class);
+        assertThat(write(n1, "k", ifAbsent, "first")).isInstanceOf(Result.Done.class);
         assertThat(c.node("n3").rows(Bytes.EMPTY)).isEmpty();
         assertThat(write(c.node("n3"), "k", ifAbsent, "second"))
                 .extracting("failure.reason")
                 .isEqualTo(Failure.Reason.CONDITION_FAILED);
-        assertThat(write(c.node("n2"), "k", ifAbsent, "first")).isInstanceOf(WriteResult.Applied.class);
+        assertThat(write(c.node("n2"), "k", ifAbsent, "first")).isInstanceOf(Result.Done.class);
     }
 
     @Test

@@ -10,11 +10,12 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -87,19 +88,20 @@ class RenewalScenariosTest {
         return n1.machine().clock().wallMillis() + 1000L * seconds;
     }
 
-    private CompletionStage<WriteResult> send(
+    private CompletionStage<Result<AppliedWrite>> send(
             ScriptedNode node, Mutation<ContextToken> mutation, Consistency level, String id) {
         return node.replication().write(new Operation.Write(KEY, mutation, level, id, node.deadlineNanos()));
     }
 
-    private CompletionStage<WriteResult> send(ScriptedNode node, Mutation<ContextToken> mutation, Consistency level) {
+    private CompletionStage<Result<AppliedWrite>> send(
+            ScriptedNode node, Mutation<ContextToken> mutation, Consistency level) {
         return send(node, mutation, level, "w" + writes++);
     }
 
-    private WriteResult.Applied applied(CompletionStage<WriteResult> write) {
-        WriteResult result = c.await(write);
-        assertThat(result).isInstanceOf(WriteResult.Applied.class);
-        return (WriteResult.Applied) result;
+    private AppliedWrite applied(CompletionStage<Result<AppliedWrite>> write) {
+        Result<AppliedWrite> result = c.await(write);
+        assertThat(result).isInstanceOf(Result.Done.class);
+        return result.orElseThrow();
     }
 
     private static Mutation<ContextToken> put(long expiresMillis, Optional<ContextToken> context) {
@@ -124,9 +126,9 @@ class RenewalScenariosTest {
         c.pass(100 * MILLI);
     }
 
-    private ReadResult.Answered read(ScriptedNode node, Consistency level) {
-        return (ReadResult.Answered)
-                c.await(node.replication().read(new Operation.Read(KEY, level, node.deadlineNanos())));
+    private PlainValues read(ScriptedNode node, Consistency level) {
+        return c.await(node.replication().read(new Operation.Read(KEY, level, node.deadlineNanos())))
+                .orElseThrow();
     }
 
     private static List<Dot> dots(ScriptedNode node) {
@@ -147,7 +149,7 @@ class RenewalScenariosTest {
     void noRenewalOutlivesADeleteBesideIt() {
         for (int step = 0; step < 12; step++) {
             put(in(3600));
-            CompletionStage<WriteResult> renewal = send(n2, renewal(in(7200)), Consistency.QUORUM);
+            CompletionStage<Result<AppliedWrite>> renewal = send(n2, renewal(in(7200)), Consistency.QUORUM);
             c.pass(step * MILLI / 2);
             applied(send(n3, DELETE, Consistency.QUORUM));
             c.await(renewal);

@@ -9,8 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.cluster.admin.PlannedMoves;
 import io.dotkv.cluster.api.layout.Placement.Phase;
 import io.dotkv.cluster.api.state.MemberRole;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.HeldRegister;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
@@ -84,11 +85,11 @@ class ReplacedReplicaTest {
         d.start();
         cluster.passUntil(() -> phase() == Phase.LEAVING);
         cluster.cut(a.name(), b.name());
-        CompletableFuture<WriteResult> write = a.at(QUORUM).beginPut(key, "new");
+        CompletableFuture<Result<AppliedWrite>> write = a.at(QUORUM).beginPut(key, "new");
         cluster.pass(SECOND);
         assertThat(write).as("A and C alone do not acknowledge it").isNotDone();
         register.release();
-        if (cluster.await(write) instanceof WriteResult.Applied applied) {
+        if (cluster.await(write) instanceof Result.Done<AppliedWrite>(AppliedWrite applied)) {
             assertThat(applied.acknowledgedBy()).contains(d.id());
         }
     }
@@ -115,12 +116,11 @@ class ReplacedReplicaTest {
         cluster.cut(a.name(), b.name(), d.name());
         b.put(key, "new");
         assertThat(a.has(key)).isEqualTo(c.has(key)).containsExactly("old");
-        CompletableFuture<ReadResult> read = c.at(QUORUM).beginRead(key);
+        CompletableFuture<Result<PlainValues>> read = c.at(QUORUM).beginRead(key);
         cluster.pass(SECOND);
         assertThat(read).isNotDone();
         register.release();
-        assertThat(ScriptedNode.texts((ReadResult.Answered) cluster.await(read)))
-                .containsExactly("new");
+        assertThat(ScriptedNode.texts(cluster.await(read).orElseThrow())).containsExactly("new");
     }
 
     @Test
@@ -137,11 +137,11 @@ class ReplacedReplicaTest {
     @Test
     void scenario17AnIsolatedLeaverAcknowledgesNothingAndItsWritesNeverAppear() {
         isolateC();
-        assertThat(cluster.await(c.at(QUORUM).beginPut(key, "at once"))).isInstanceOf(WriteResult.Unknown.class);
+        assertThat(cluster.await(c.at(QUORUM).beginPut(key, "at once"))).isInstanceOf(Result.Unknown.class);
         d.start();
         a.remove(c);
         cluster.pass(7_200 * SECOND);
-        assertThat(cluster.await(c.at(QUORUM).beginPut(key, "late"))).isInstanceOf(WriteResult.NotApplied.class);
+        assertThat(cluster.await(c.at(QUORUM).beginPut(key, "late"))).isInstanceOf(Result.NotApplied.class);
         cluster.heal();
         cluster.settle();
         assertThat(List.of(a, b, d))

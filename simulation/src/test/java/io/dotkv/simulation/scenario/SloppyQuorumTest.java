@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cluster.api.state.RegisteredMember;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.MoveFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
@@ -56,8 +57,8 @@ class SloppyQuorumTest {
             roles.replicas().get(2).kill();
             c.pass(10 * SimulatedCluster.SECOND);
             assertThat(c.await(roles.others().getFirst().at(QUORUM).beginPut(KEY, "strict")))
-                    .isInstanceOf(WriteResult.NotApplied.class);
-            WriteResult.Applied applied =
+                    .isInstanceOf(Result.NotApplied.class);
+            AppliedWrite applied =
                     roles.others().getFirst().at(QUORUM).sloppily().put(KEY, "sloppy");
             assertThat(applied.acknowledgedBy()).containsExactly(home.id());
             assertThat(applied.fallbacks())
@@ -124,7 +125,7 @@ class SloppyQuorumTest {
             roles.replicas().forEach(ScriptedNode::kill);
             c.pass(10 * SimulatedCluster.SECOND);
             assertThat(c.await(roles.others().getFirst().at(QUORUM).sloppily().beginPut(KEY, "lost")))
-                    .isInstanceOf(WriteResult.NotApplied.class);
+                    .isInstanceOf(Result.NotApplied.class);
             roles.replicas().forEach(ScriptedNode::start);
             c.settle();
         }
@@ -138,7 +139,7 @@ class SloppyQuorumTest {
             roles.replicas().get(1).kill();
             roles.replicas().get(2).kill();
             c.pass(10 * SimulatedCluster.SECOND);
-            WriteResult.Applied applied = home.at(QUORUM).sloppily().put(KEY, "kept");
+            AppliedWrite applied = home.at(QUORUM).sloppily().put(KEY, "kept");
             ScriptedNode fallback = c.node(applied.fallbacks().getFirst().name());
             c.await(fallback.machine().endpoint().services().members().leaveForGood(false));
             c.pass(60 * SimulatedCluster.SECOND);

@@ -9,15 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
-import io.dotkv.replication.api.ExplainResult;
+import io.dotkv.replication.api.ConvergenceReport;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.ScanResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.simulation.ScriptedNode;
 import java.util.List;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** What clients get while nodes are down or cut off, and how those nodes catch up. */
 class UnreachableNodesTest extends ThreeNodes {
-    private CompletionStage<ScanResult> scan(ScriptedNode node) {
+    private CompletionStage<Result<ScanPage>> scan(ScriptedNode node) {
         return node.replication()
                 .scan(new Operation.Scan(
                         Bytes.EMPTY,
@@ -87,15 +88,16 @@ class UnreachableNodesTest extends ThreeNodes {
         c.pass(SECOND);
         int issued = c.issued();
         long began = c.nowNanos();
-        var refused = (WriteResult.NotApplied) c.await(n1.at(QUORUM).beginPut("k", "no"));
-        var unread = (ReadResult.Failed) c.await(n1.at(QUORUM).beginRead("k"));
+        var refused = (Result.NotApplied<AppliedWrite>) c.await(n1.at(QUORUM).beginPut("k", "no"));
+        var unread = (Result.Failed<PlainValues>) c.await(n1.at(QUORUM).beginRead("k"));
         assertThat(c.nowNanos() - began).as("two requests").isLessThan(2 * (HeldRequest.LONGEST_NANOS + 20 * MILLI));
         assertThat(c.issued()).isEqualTo(issued);
         assertThat(refused.failure().reason()).isEqualTo(Failure.Reason.TOO_FEW_REPLICAS);
         assertThat(refused.failure().message())
                 .contains("The put of key \"k\" was not done", "QUORUM needs 2", "only 1 (n1) can be reached");
         assertThat(unread.failure().reason()).isEqualTo(Failure.Reason.TOO_FEW_REPLICAS);
-        assertThat(((ScanResult.Failed) c.await(scan(n1))).failure().message()).contains("not n2, n3");
+        assertThat(((Result.Failed<ScanPage>) c.await(scan(n1))).failure().message())
+                .contains("not n2, n3");
         assertThat(n1.at(ONE).get("k")).containsExactly("before");
         n1.at(ONE).put("k", "after");
         assertThat(n1.at(ONE).get("k")).containsExactly("after");
@@ -106,15 +108,15 @@ class UnreachableNodesTest extends ThreeNodes {
         n1.at(ALL).put("k", "before");
         isolate(n1);
         c.pass(300 * MILLI);
-        CompletableFuture<WriteResult> put = n1.at(QUORUM).beginPut("k", "v");
-        CompletableFuture<ReadResult> get = n1.at(QUORUM).beginRead("k");
-        CompletableFuture<ScanResult> scan = scan(n1).toCompletableFuture();
+        CompletableFuture<Result<AppliedWrite>> put = n1.at(QUORUM).beginPut("k", "v");
+        CompletableFuture<Result<PlainValues>> get = n1.at(QUORUM).beginRead("k");
+        CompletableFuture<Result<ScanPage>> scan = scan(n1).toCompletableFuture();
         c.pass(100 * MILLI);
         assertThat(List.of(put, get, scan)).noneMatch(CompletableFuture::isDone);
         c.heal();
         n1.at(QUORUM).applied(put);
-        assertThat(c.await(get)).isInstanceOf(ReadResult.Answered.class);
-        assertThat(c.await(scan)).isInstanceOf(ScanResult.Scanned.class);
+        assertThat(c.await(get)).isInstanceOf(Result.Done.class);
+        assertThat(c.await(scan)).isInstanceOf(Result.Done.class);
     }
 
     @Test
@@ -132,10 +134,11 @@ class UnreachableNodesTest extends ThreeNodes {
     void aNodeThatIsCutOffIsWaitedForOnlyAsLongAsTheDeadlineAndTheOutcomeIsUnknown() {
         c.cut("n1", "n2", "n3");
         long began = c.nowNanos();
-        var unknown = (WriteResult.Unknown) c.await(n1.at(QUORUM).beginPut("k", "v"));
+        var unknown = (Result.Unknown<AppliedWrite>) c.await(n1.at(QUORUM).beginPut("k", "v"));
         assertThat(c.nowNanos() - began).isLessThan(3010 * MILLI);
-        assertThat(unknown.acknowledgedBy()).containsExactly(n1.id());
-        assertThat(unknown.dot()).isPresent();
+        var progress = (Failure.Progress) unknown.failure().detail();
+        assertThat(progress.acknowledgedBy()).containsExactly(n1.id());
+        assertThat(progress.dot()).isPresent();
         assertThat(unknown.failure().message()).contains("unknown outcome", "1 (n1)", "request id");
     }
 
@@ -190,7 +193,7 @@ class UnreachableNodesTest extends ThreeNodes {
         n3.start();
         c.awaitReady();
         assertThat(n2.get("k")).isEmpty();
-        ConvergenceResult.Reported begun = converge(Optional.empty());
+        ConvergenceReport begun = converge(Optional.empty());
         assertThat(begun.isReached()).isFalse();
         assertThat(begun.nodes().get(0).isReached()).isFalse();
         n1.start();
@@ -205,10 +208,10 @@ class UnreachableNodesTest extends ThreeNodes {
         for (int number = 0; number < 20; number++) {
             putMissedByN3("k" + number, "v");
         }
-        ConvergenceResult.Reported begun = converge(Optional.empty());
+        ConvergenceReport begun = converge(Optional.empty());
         assertThat(begun.isReached()).isFalse();
         assertThat(begun.nodes())
-                .extracting(ConvergenceResult.Distance::node)
+                .extracting(ConvergenceReport.Distance::node)
                 .containsExactly(n1.id(), n2.id(), n3.id());
         assertThat(begun.nodes().get(2).missingEvents()).hasValue(20);
         assertThat(begun.nodes().get(0).missingEvents()).hasValue(0);
@@ -217,8 +220,8 @@ class UnreachableNodesTest extends ThreeNodes {
         assertThat(converge(Optional.of(begun.goal())).isReached()).isTrue();
     }
 
-    private ConvergenceResult.Reported converge(Optional<ConvergenceGoal> goal) {
-        return (ConvergenceResult.Reported) c.await(n2.replication().admin().converge(goal));
+    private ConvergenceReport converge(Optional<ConvergenceGoal> goal) {
+        return c.await(n2.replication().admin().converge(goal)).orElseThrow();
     }
 
     @Test
@@ -240,14 +243,14 @@ class UnreachableNodesTest extends ThreeNodes {
         assertThat(explain().values().getFirst().missingOn()).containsExactly(n3.id());
         n3.kill();
         c.pass(SECOND);
-        ExplainResult.Explained one = explain();
+        KeyExplanation one = explain();
         assertThat(one.copies()).hasSize(3);
         assertThat(one.values()).hasSize(1);
         assertThat(one.findings()).anySatisfy(text -> assertThat(text).contains("What n3 has is not known"));
     }
 
-    private ExplainResult.Explained explain() {
-        return (ExplainResult.Explained) c.await(n2.replication().admin().explain(Key.of("k")));
+    private KeyExplanation explain() {
+        return c.await(n2.replication().admin().explain(Key.of("k"))).orElseThrow();
     }
 
     @Test

@@ -13,14 +13,15 @@ import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PageToken;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.ReplicationSettings;
-import io.dotkv.replication.api.ScanResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.storage.api.Partitioning;
@@ -67,7 +68,7 @@ class WritesAndReadsTest extends ThreeNodes {
         n2.at(ALL).after(first).put("k", "same");
         n3.at(ALL).after(first).put("k", "same");
         c.assertEverywhere("k", "same", "same");
-        ReadResult.Answered shown = n1.at(QUORUM).read("k");
+        PlainValues shown = n1.at(QUORUM).read("k");
         assertThat(shown.values())
                 .as("the newest")
                 .containsExactly(n1.row("k").newestFirst().getFirst());
@@ -80,13 +81,13 @@ class WritesAndReadsTest extends ThreeNodes {
         RandomSource random = new SeededRandom(3);
         int most = 0;
         for (int round = 0; round < 15; round++) {
-            List<CompletableFuture<ReadResult>> reads = new ArrayList<>();
-            List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
+            List<CompletableFuture<Result<PlainValues>>> reads = new ArrayList<>();
+            List<CompletableFuture<Result<AppliedWrite>>> writes = new ArrayList<>();
             for (int client = 0; client < 10; client++) {
                 reads.add(c.nodes().get(random.nextInt(3)).at(QUORUM).beginRead("k"));
             }
-            for (CompletableFuture<ReadResult> read : reads) {
-                ReadResult.Answered answer = (ReadResult.Answered) c.await(read);
+            for (CompletableFuture<Result<PlainValues>> read : reads) {
+                PlainValues answer = c.await(read).orElseThrow();
                 most = Math.max(most, answer.values().size());
                 writes.add(c.nodes()
                         .get(random.nextInt(3))
@@ -101,7 +102,7 @@ class WritesAndReadsTest extends ThreeNodes {
 
     @Test
     void aRetryThroughAnotherNodeIsTheSameWrite() {
-        WriteResult.Applied first = n1.at(QUORUM).as("same").put("k", "v");
+        AppliedWrite first = n1.at(QUORUM).as("same").put("k", "v");
         assertThat(n2.at(QUORUM).as("same").put("k", "v").dot()).isEqualTo(first.dot());
         for (ScriptedNode node : c.nodes()) {
             node.at(QUORUM).as("update").update("typed", COUNT, adding("fig"));
@@ -124,8 +125,8 @@ class WritesAndReadsTest extends ThreeNodes {
     }
 
     private Failure.Reason refusal(ScriptedNode node, String key, ContextToken context) {
-        WriteResult result = c.await(node.at(QUORUM).after(context).beginPut(key, "v"));
-        return ((WriteResult.NotApplied) result).failure().reason();
+        Result<AppliedWrite> result = c.await(node.at(QUORUM).after(context).beginPut(key, "v"));
+        return ((Result.NotApplied<AppliedWrite>) result).failure().reason();
     }
 
     @Test
@@ -147,7 +148,7 @@ class WritesAndReadsTest extends ThreeNodes {
     void aPutWithTheContextOfAGetLeavesTheTypesOfTheKeyAloneAndADeleteDoesNot() {
         n1.at(ALL).put("k", "plain");
         n2.at(ALL).update("k", COUNT);
-        ReadResult.Answered read = n3.at(ALL).read("k");
+        PlainValues read = n3.at(ALL).read("k");
         assertThat(read.values()).hasSize(1);
         assertThat(read.types()).containsExactly(DataType.COUNTER);
         n3.at(ALL).after(read.context()).put("k", "next");
@@ -161,7 +162,7 @@ class WritesAndReadsTest extends ThreeNodes {
         var running = n1.at(QUORUM).beginPut("k", "v");
         var drained = n1.replication().drain().toCompletableFuture();
         assertThat(drained).isNotDone();
-        var refused = (WriteResult.NotApplied) c.await(n1.at(QUORUM).beginPut("k", "late"));
+        var refused = (Result.NotApplied<AppliedWrite>) c.await(n1.at(QUORUM).beginPut("k", "late"));
         assertThat(refused.failure().reason()).isEqualTo(Failure.Reason.STOPPING);
         n1.at(QUORUM).applied(running);
         c.await(drained);
@@ -174,19 +175,19 @@ class WritesAndReadsTest extends ThreeNodes {
         var few = new ReplicationSettings.Requests(
                 200, usual.requests().maxBytes(), 4, usual.requests().maxScanBytes(), 1 << 20, 64);
         try (var busy = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(usual.with(few)))) {
-            List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
+            List<CompletableFuture<Result<AppliedWrite>>> writes = new ArrayList<>();
             for (int number = 0; number < 250; number++) {
                 writes.add(busy.node("n1").at(QUORUM).beginPut("k" + number, "v"));
             }
-            List<WriteResult> results = writes.stream().map(busy::await).toList();
+            List<Result<AppliedWrite>> results =
+                    writes.stream().map(busy::await).toList();
+            assertThat(results).filteredOn(Result.Done.class::isInstance).hasSize(200);
             assertThat(results)
-                    .filteredOn(WriteResult.Applied.class::isInstance)
-                    .hasSize(200);
-            assertThat(results)
-                    .filteredOn(WriteResult.NotApplied.class::isInstance)
+                    .filteredOn(Result.NotApplied.class::isInstance)
                     .hasSize(50)
-                    .allSatisfy(result -> assertThat(
-                                    ((WriteResult.NotApplied) result).failure().reason())
+                    .allSatisfy(result -> assertThat(((Result.NotApplied<AppliedWrite>) result)
+                                    .failure()
+                                    .reason())
                             .isEqualTo(Failure.Reason.OVERLOADED));
             assertThat(busy.issued()).isEqualTo(200);
             assertThat(busy.node("n1").replication().status().inFlight()).isZero();
@@ -231,9 +232,14 @@ class WritesAndReadsTest extends ThreeNodes {
         List<String> keys = new ArrayList<>();
         Optional<PageToken> page = Optional.empty();
         do {
-            ScanResult.Scanned result = (ScanResult.Scanned) cluster.await(node.replication()
-                    .scan(new Operation.Scan(
-                            Bytes.EMPTY, page, pageSize, QUORUM, node.at(QUORUM).deadlineNanos())));
+            ScanPage result = cluster.await(node.replication()
+                            .scan(new Operation.Scan(
+                                    Bytes.EMPTY,
+                                    page,
+                                    pageSize,
+                                    QUORUM,
+                                    node.at(QUORUM).deadlineNanos())))
+                    .orElseThrow();
             assertThat(result.entries()).hasSizeLessThanOrEqualTo(pageSize);
             result.entries()
                     .forEach(entry -> keys.add(new String(entry.key().bytes().array(), StandardCharsets.UTF_8)));

@@ -8,9 +8,9 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.dotkv.storage.api.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -139,7 +139,7 @@ public final class Canary {
         after(
                 replication.write(new Operation.Write(subject.key, mutation, Consistency.QUORUM, id, deadlineNanos())),
                 result -> {
-                    if (result instanceof WriteResult.Applied) {
+                    if (result instanceof Result.Done) {
                         verify(subject, _ -> {
                             subjects.add(subject);
                             end(Verdict.OK);
@@ -156,7 +156,7 @@ public final class Canary {
             if (clock.wallMillis() > subject.expiresMillis - EXPIRY_MILLIS / 2) {
                 // After a long outage the values may have expired, by this clock or by those of other nodes.
                 end(Verdict.UNAVAILABLE);
-            } else if (result instanceof ReadResult.Answered answer) {
+            } else if (result instanceof Result.Done<PlainValues>(PlainValues answer)) {
                 judge(subject, answer, next);
             } else {
                 subjects.add(subject);
@@ -165,7 +165,7 @@ public final class Canary {
         });
     }
 
-    private void judge(Subject subject, ReadResult.Answered answer, Consumer<ContextToken> next) {
+    private void judge(Subject subject, PlainValues answer, Consumer<ContextToken> next) {
         List<String> found = answer.values().stream()
                 .map(leaf -> new String(leaf.payload().array(), StandardCharsets.UTF_8))
                 .toList();

@@ -1,22 +1,22 @@
 package io.dotkv.telemetry.metrics;
 
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
-import io.dotkv.replication.api.ScrubResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.ScrubReport;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.DoubleHistogram;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /** Measures each operation on a key, whether it came as a call, in a pipeline or in a batch. */
 final class MeteredReplication implements Replication {
@@ -43,46 +43,45 @@ final class MeteredReplication implements Replication {
     }
 
     @Override
-    public CompletionStage<WriteResult> write(Operation.Write write) {
-        return measure(write.verb(), write, Replication::write, result -> switch (result) {
-            case WriteResult.Applied _ -> "ok";
-            case WriteResult.NotApplied _ -> "failed";
-            case WriteResult.Unknown _ -> "unknown";
-        });
+    public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
+        return measure(write.verb(), write, Replication::write);
     }
 
     @Override
-    public CompletionStage<ReadResult> read(Operation.Read read) {
-        return measure("get", read, Replication::read, result -> result instanceof ReadResult.Failed ? "failed" : "ok");
+    public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
+        return measure("get", read, Replication::read);
     }
 
     @Override
-    public CompletionStage<ContentResult> content(Operation.Read read) {
-        return measure(
-                "read", read, Replication::content, result -> result instanceof ContentResult.Failed ? "failed" : "ok");
+    public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
+        return measure("read", read, Replication::content);
     }
 
     @Override
-    public CompletionStage<ScanResult> scan(Operation.Scan scan) {
-        return measure(
-                "scan", scan, Replication::scan, result -> result instanceof ScanResult.Failed ? "failed" : "ok");
+    public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
+        return measure("scan", scan, Replication::scan);
     }
 
     @Override
-    public CompletionStage<ScrubResult> scrub(ScrubJob job, ScrubListener listener) {
+    public CompletionStage<Result<ScrubReport>> scrub(ScrubJob job, ScrubListener listener) {
         return replication.scrub(job, listener);
     }
 
     /** Returns the stage of the layer itself, so that a cancellation reaches it. */
-    private <O extends Operation, R> CompletionStage<R> measure(
-            String name,
-            O operation,
-            BiFunction<Replication, O, CompletionStage<R>> call,
-            Function<R, String> outcome) {
+    private <O extends Operation, R> CompletionStage<Result<R>> measure(
+            String name, O operation, BiFunction<Replication, O, CompletionStage<Result<R>>> call) {
         long startNanos = System.nanoTime();
-        CompletionStage<R> stage = call.apply(replication, operation);
+        CompletionStage<Result<R>> stage = call.apply(replication, operation);
         var _ = stage.whenComplete((result, error) -> {
-            Series series = new Series(name, operation.level(), error == null ? outcome.apply(result) : "cancelled");
+            Series series = new Series(
+                    name,
+                    operation.level(),
+                    switch (result) {
+                        case Result.Done<R> _ -> "ok";
+                        case Result.NotApplied<R> _ -> "failed";
+                        case Result.Unknown<R> _ -> "unknown";
+                        case null -> "cancelled";
+                    });
             duration.record(Metrics.secondsSince(startNanos), labels.computeIfAbsent(series, Series::labels));
         });
         return stage;

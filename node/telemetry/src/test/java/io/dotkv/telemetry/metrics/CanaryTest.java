@@ -12,17 +12,18 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.replication.api.ContentResult;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.ScanResult;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
-import io.dotkv.replication.api.ScrubResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.storage.api.Mutation;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,7 @@ class CanaryTest {
         private long writes;
 
         @Override
-        public CompletionStage<WriteResult> write(Operation.Write write) {
+        public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
             var change = (Mutation.Replace<ContextToken>) write.mutation();
             boolean fails = fails();
             boolean isDropped = fault == Fault.DROPS_WRITES
@@ -87,13 +88,13 @@ class CanaryTest {
             }
             return CompletableFuture.completedFuture(
                     fails
-                            ? new WriteResult.Unknown(LATE, List.of(), 2, write.requestId(), Optional.empty())
-                            : new WriteResult.Applied(
-                                    ContextToken.NONE, 0, List.of(), write.requestId(), Optional.empty()));
+                            ? new Result.Unknown<>(LATE)
+                            : new Result.Done<>(
+                                    new AppliedWrite(ContextToken.NONE, 0, List.of(), Optional.empty(), List.of())));
         }
 
         @Override
-        public CompletionStage<ReadResult> read(Operation.Read read) {
+        public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
             if (fault == Fault.THROWS) {
                 return CompletableFuture.failedFuture(new IllegalStateException("planted"));
             }
@@ -102,8 +103,9 @@ class CanaryTest {
                     .toList();
             return CompletableFuture.completedFuture(
                     fails()
-                            ? new ReadResult.Failed(LATE)
-                            : new ReadResult.Answered(live, new ContextToken(Long.toString(writes)), List.of()));
+                            ? new Result.NotApplied<>(LATE)
+                            : new Result.Done<>(new PlainValues(
+                                    live, List.of(), new ContextToken(Long.toString(writes)), List.of(), List.of())));
         }
 
         private boolean fails() {
@@ -111,17 +113,17 @@ class CanaryTest {
         }
 
         @Override
-        public CompletionStage<ContentResult> content(Operation.Read read) {
+        public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public CompletionStage<ScanResult> scan(Operation.Scan scan) {
+        public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public CompletionStage<ScrubResult> scrub(ScrubJob job, ScrubListener listener) {
+        public CompletionStage<Result<ScrubReport>> scrub(ScrubJob job, ScrubListener listener) {
             throw new UnsupportedOperationException();
         }
     }

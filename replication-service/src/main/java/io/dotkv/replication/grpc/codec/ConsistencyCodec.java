@@ -18,14 +18,4 @@ final class ConsistencyCodec {
             case UNRECOGNIZED -> Optional.empty();
         };
     }
-
-    static Consistency encode(io.dotkv.replication.api.Consistency level) {
-        return switch (level) {
-            case ONE -> Consistency.ONE;
-            case TWO -> Consistency.TWO;
-            case QUORUM -> Consistency.QUORUM;
-            case ALL -> Consistency.ALL;
-            case LOCAL_QUORUM -> Consistency.LOCAL_QUORUM;
-        };
-    }
 }

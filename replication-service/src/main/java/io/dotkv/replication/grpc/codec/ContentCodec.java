@@ -15,13 +15,13 @@ import io.dotkv.proto.replication.v1.ReadResponse;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.RegisterValues;
 import io.dotkv.proto.replication.v1.SetValue;
-import io.dotkv.replication.api.ContentResult;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.KeyText;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.SortedSet;
 
 /** Encodes the contents of a key. Any thread. */
@@ -32,11 +32,8 @@ public final class ContentCodec {
     private ContentCodec() {}
 
     /** The answer to a read, unless it is larger than the client takes. */
-    public static ReadResponse read(Operation.Read read, ContentResult result) throws FailureException {
-        ContentResult.Answered answered = switch (result) {
-            case ContentResult.Answered some -> some;
-            case ContentResult.Failed(Failure failure) -> throw new FailureException(failure);
-        };
+    public static ReadResponse read(Operation.Read read, Result<KeyContent> result) throws FailureException {
+        KeyContent answered = FailureException.valueOf(result);
         ReadResponse response = ReadResponse.newBuilder()
                 .setPresence(answered.content().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
                 .setContent(encode(answered.content()))
@@ -80,16 +77,6 @@ public final class ContentCodec {
                         .setPosition(expiry.position())
                         .setExpiresAt(TimeCodec.timestamp(expiry.millis())));
         return message.build();
-    }
-
-    static List<Content.Expiry> expiries(io.dotkv.proto.replication.v1.Content message) {
-        return message.getExpiriesList().stream()
-                .map(expiry -> new Content.Expiry(
-                        ClientUpdateCodec.decode(expiry.getType()),
-                        Bytes.wrap(expiry.getElement().toByteArray()),
-                        expiry.getPosition(),
-                        TimeCodec.millis(expiry.getExpiresAt())))
-                .toList();
     }
 
     private static RegisterValues registers(Content content) {

@@ -11,9 +11,9 @@ import io.dotkv.proto.replication.v1.Convergence;
 import io.dotkv.proto.replication.v1.ConvergingNode;
 import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.replication.api.ConvergenceGoal;
-import io.dotkv.replication.api.ConvergenceResult;
-import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ConvergenceReport;
 import io.dotkv.replication.api.ReplicationStatus;
+import io.dotkv.replication.api.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,16 +37,13 @@ public final class ConvergenceCodec {
         }
     }
 
-    public static ConvergeResponse encode(ConvergenceResult result) throws FailureException {
-        ConvergenceResult.Reported reported = switch (result) {
-            case ConvergenceResult.Reported some -> some;
-            case ConvergenceResult.Failed(Failure failure) -> throw new FailureException(failure);
-        };
+    public static ConvergeResponse encode(Result<ConvergenceReport> result) throws FailureException {
+        ConvergenceReport reported = FailureException.valueOf(result);
         ConvergeResponse.Builder response = ConvergeResponse.newBuilder()
                 .setConvergence(reported.isReached() ? Convergence.CONVERGED : Convergence.NOT_CONVERGED)
                 .setGoal(
                         UnsafeByteOperations.unsafeWrap(reported.goal().encode().array()));
-        for (ConvergenceResult.Distance distance : reported.nodes()) {
+        for (ConvergenceReport.Distance distance : reported.nodes()) {
             ConvergingNode.Builder node = ConvergingNode.newBuilder()
                     .setNode(distance.node().name())
                     .setContact(distance.isReached() ? Contact.REACHED : Contact.NOT_REACHED);

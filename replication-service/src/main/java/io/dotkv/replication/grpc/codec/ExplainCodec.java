@@ -10,21 +10,18 @@ import io.dotkv.proto.replication.v1.KeyReplica;
 import io.dotkv.proto.replication.v1.KeyValue;
 import io.dotkv.proto.replication.v1.Presence;
 import io.dotkv.proto.replication.v1.Vote;
-import io.dotkv.replication.api.ExplainResult;
-import io.dotkv.replication.api.ExplainResult.Copy;
-import io.dotkv.replication.api.ExplainResult.Placed;
-import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyExplanation;
+import io.dotkv.replication.api.KeyExplanation.Copy;
+import io.dotkv.replication.api.KeyExplanation.Placed;
+import io.dotkv.replication.api.Result;
 import java.util.List;
 
 /** Encodes explanations of keys. Any thread. */
 public final class ExplainCodec {
     private ExplainCodec() {}
 
-    public static ExplainResponse encode(Key key, ExplainResult result, Form form) throws FailureException {
-        ExplainResult.Explained explained = switch (result) {
-            case ExplainResult.Explained some -> some;
-            case ExplainResult.Failed(Failure failure) -> throw new FailureException(failure);
-        };
+    public static ExplainResponse encode(Key key, Result<KeyExplanation> result, Form form) throws FailureException {
+        KeyExplanation explained = FailureException.valueOf(result);
         ExplainResponse.Builder response = ExplainResponse.newBuilder()
                 .setPartition(explained.partition().number())
                 .setUnlistedValues(explained.unlisted())
@@ -40,11 +37,11 @@ public final class ExplainCodec {
     private static KeyReplica replica(Copy copy) {
         KeyReplica.Builder replica = KeyReplica.newBuilder().setNode(copy.node().name());
         return switch (copy) {
-            case ExplainResult.Unknown unknown ->
+            case KeyExplanation.Unknown unknown ->
                 replica.setContact(Contact.NOT_REACHED)
                         .setTrouble(unknown.trouble())
                         .build();
-            case ExplainResult.Held held ->
+            case KeyExplanation.Held held ->
                 replica.setContact(Contact.REACHED)
                         .setVote(held.isVoting() ? Vote.VOTES : Vote.DOES_NOT_VOTE)
                         .setPresence(held.valueCount() + held.parts() == 0 ? Presence.NOT_FOUND : Presence.FOUND)

@@ -2,7 +2,7 @@ package io.dotkv.replication.grpc.codec;
 
 import com.google.rpc.Status;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 
 /** A failed operation, with the gRPC status for the client. It has no stack trace: it is a result. */
 public final class FailureException extends Exception {
@@ -18,15 +18,15 @@ public final class FailureException extends Exception {
         this(StatusTable.of(failure));
     }
 
-    public FailureException(WriteResult.NotApplied result) {
-        this(StatusTable.of(result));
-    }
-
-    public FailureException(WriteResult.Unknown result) {
-        this(StatusTable.of(result));
-    }
-
     public Status status() {
         return status;
+    }
+
+    /** The value of a result that has one. */
+    public static <T> T valueOf(Result<T> result) throws FailureException {
+        return switch (result) {
+            case Result.Done<T>(T value) -> value;
+            case Result.Failed<T> failed -> throw new FailureException(failed.failure());
+        };
     }
 }

@@ -19,11 +19,12 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
 import io.dotkv.proto.replication.v1.UpdateResponse;
 import io.dotkv.proto.replication.v1.Value;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.ReadResult;
-import io.dotkv.replication.api.ScanResult;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.route.KeyText;
 import java.util.List;
 
@@ -31,18 +32,18 @@ import java.util.List;
 public final class ReplicationAnswerCodec {
     private ReplicationAnswerCodec() {}
 
-    public static ExpireResponse expire(WriteResult result) throws FailureException {
+    public static ExpireResponse expire(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
         return ExpireResponse.newBuilder()
-                .addAllAcknowledgedBy(names(applied(result).acknowledgedBy()))
+                .addAllAcknowledgedBy(names(applied(write, result).acknowledgedBy()))
                 .build();
     }
 
-    public static PutResponse put(Operation.Write write, WriteResult result) throws FailureException {
-        if (result instanceof WriteResult.NotApplied refused
+    public static PutResponse put(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
+        if (result instanceof Result.NotApplied<AppliedWrite> refused
                 && refused.failure().reason() == Failure.Reason.CONDITION_FAILED) {
             return PutResponse.newBuilder().setConditionFailed(true).build();
         }
-        WriteResult.Applied applied = applied(result);
+        AppliedWrite applied = applied(write, result);
         return PutResponse.newBuilder()
                 .setContext(applied.context().text())
                 .setReplaced(applied.replaced())
@@ -52,8 +53,8 @@ public final class ReplicationAnswerCodec {
                 .build();
     }
 
-    public static UpdateResponse update(Operation.Write write, WriteResult result) throws FailureException {
-        WriteResult.Applied applied = applied(result);
+    public static UpdateResponse update(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
+        AppliedWrite applied = applied(write, result);
         return UpdateResponse.newBuilder()
                 .setRequestId(write.requestId())
                 .addAllAcknowledgedBy(names(applied.acknowledgedBy()))
@@ -61,8 +62,8 @@ public final class ReplicationAnswerCodec {
                 .build();
     }
 
-    public static DeleteResponse delete(Operation.Write write, WriteResult result) throws FailureException {
-        WriteResult.Applied applied = applied(result);
+    public static DeleteResponse delete(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
+        AppliedWrite applied = applied(write, result);
         return DeleteResponse.newBuilder()
                 .setContext(applied.context().text())
                 .setReplaced(applied.replaced())
@@ -72,19 +73,16 @@ public final class ReplicationAnswerCodec {
                 .build();
     }
 
-    private static WriteResult.Applied applied(WriteResult result) throws FailureException {
+    private static AppliedWrite applied(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
         return switch (result) {
-            case WriteResult.Applied applied -> applied;
-            case WriteResult.NotApplied notApplied -> throw new FailureException(notApplied);
-            case WriteResult.Unknown unknown -> throw new FailureException(unknown);
+            case Result.Done<AppliedWrite>(AppliedWrite applied) -> applied;
+            case Result.Failed<AppliedWrite> failed ->
+                throw new FailureException(StatusTable.ofWrite(failed, write.requestId()));
         };
     }
 
-    public static GetResponse get(Key key, ReadResult result, Form form) throws FailureException {
-        ReadResult.Answered answered = switch (result) {
-            case ReadResult.Answered some -> some;
-            case ReadResult.Failed(Failure failure) -> throw new FailureException(failure);
-        };
+    public static GetResponse get(Key key, Result<PlainValues> result, Form form) throws FailureException {
+        PlainValues answered = FailureException.valueOf(result);
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setPresence(answered.values().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
                 .setContext(answered.context().text())
@@ -97,18 +95,15 @@ public final class ReplicationAnswerCodec {
         return response.build();
     }
 
-    public static ScanResponse scan(ScanResult result, ScanRequest request) throws FailureException {
-        ScanResult.Scanned scanned = switch (result) {
-            case ScanResult.Scanned page -> page;
-            case ScanResult.Failed(Failure failure) -> throw new FailureException(failure);
-        };
+    public static ScanResponse scan(Result<ScanPage> result, ScanRequest request) throws FailureException {
+        ScanPage scanned = FailureException.valueOf(result);
         ScanResponse.Builder response = ScanResponse.newBuilder();
         scanned.next().ifPresent(token -> response.setNextPageToken(token.text()));
         if (request.getCountOnly()) {
             return response.setCount(scanned.entries().size()).build();
         }
         Form form = request.getForm();
-        for (ScanResult.Entry each : scanned.entries()) {
+        for (ScanPage.Entry each : scanned.entries()) {
             Entry.Builder entry = Entry.newBuilder();
             ByteString key = share(each.key().bytes());
             if (isText(key, form)) {

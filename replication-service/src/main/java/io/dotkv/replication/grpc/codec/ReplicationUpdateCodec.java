@@ -14,6 +14,7 @@ import io.dotkv.proto.replication.v1.FieldChange;
 import io.dotkv.proto.replication.v1.FlagChange;
 import io.dotkv.proto.replication.v1.MapChange;
 import io.dotkv.proto.replication.v1.RegisterChange;
+import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.SetChange;
 import io.dotkv.proto.replication.v1.UpdateRequest;
 import java.util.ArrayList;
@@ -159,7 +160,8 @@ final class ReplicationUpdateCodec {
         }
         // The last one is the newest: it takes the highest dot.
         for (int index = change.getSiblingsCount() - 1; index >= 0; index--) {
-            ByteString value = ClientUpdateCodec.bytes(change.getSiblings(index));
+            RegisterValue sibling = change.getSiblings(index);
+            ByteString value = sibling.hasValue() ? sibling.getValueBytes() : sibling.getRawValue();
             if (isValue(value, at + ".siblings")) {
                 Bytes bytes = Bytes.wrap(value.toByteArray());
                 boolean oldest = index == change.getSiblingsCount() - 1;

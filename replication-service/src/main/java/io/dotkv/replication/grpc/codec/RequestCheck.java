@@ -3,6 +3,7 @@ package io.dotkv.replication.grpc.codec;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import com.google.rpc.BadRequest.FieldViolation;
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
@@ -14,12 +15,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the invalid fields of one request. One thread. */
 public final class RequestCheck {
     private static final int ENOUGH_CHARS = 400;
     private static final int MAX_REQUEST_ID = 64;
+    private static final Pattern DOT = Pattern.compile("(\\d{1,9})\\.(\\d{1,9}):(\\d{1,18})");
     private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
 
     private final String subject;
@@ -110,13 +114,23 @@ public final class RequestCheck {
         Set<Dot> dots = new LinkedHashSet<>();
         for (String text : texts) {
             try {
-                dots.add(ClientCodec.dot(text));
+                dots.add(dot(text));
             } catch (IllegalArgumentException e) {
                 wrong("dots", "has dots as answers name them, such as 1.1:7");
                 break;
             }
         }
         return dots;
+    }
+
+    private static Dot dot(String text) {
+        Matcher parts = DOT.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("not a dot: " + text);
+        }
+        return new Dot(
+                new Actor(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2))),
+                Long.parseLong(parts.group(3)));
     }
 
     public void passed() throws FailureException {

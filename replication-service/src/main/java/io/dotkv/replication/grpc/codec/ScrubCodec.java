@@ -4,23 +4,14 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.replication.v1.ScrubFinding;
 import io.dotkv.proto.replication.v1.ScrubRequest;
 import io.dotkv.proto.replication.v1.ScrubResponse;
-import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubReport;
-import io.dotkv.replication.api.ScrubResult;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Converts scrubs to messages and back. */
+/** Decodes the request for a scrub, and encodes its reports. */
 public final class ScrubCodec {
     private ScrubCodec() {}
-
-    public static ScrubRequest encode(ScrubJob order) {
-        ScrubRequest.Builder message = ScrubRequest.newBuilder().setBytesPerSecond(order.bytesPerSecond());
-        order.partitions().stream().sorted().forEach(partition -> message.addPartitions(partition.number()));
-        return message.build();
-    }
 
     public static ScrubJob decode(ScrubRequest request) throws FailureException {
         RequestCheck check = new RequestCheck("The scrub");
@@ -37,14 +28,6 @@ public final class ScrubCodec {
         }
         check.passed();
         return new ScrubJob(partitions, request.getBytesPerSecond());
-    }
-
-    /** The report of a scrub that has come to its end. */
-    public static ScrubReport report(ScrubResult result) throws FailureException {
-        return switch (result) {
-            case ScrubResult.Done(ScrubReport report) -> report;
-            case ScrubResult.Failed(Failure failure) -> throw new FailureException(failure);
-        };
     }
 
     /** A report with the findings from the given number on, which were not sent yet. */
@@ -68,24 +51,5 @@ public final class ScrubCodec {
                     .setSentence(finding.sentence()));
         }
         return message.build();
-    }
-
-    /** @throws IllegalArgumentException when a number is none */
-    public static ScrubReport decode(ScrubResponse response, List<ScrubReport.Finding> all) {
-        for (ScrubFinding finding : response.getFindingsList()) {
-            all.add(new ScrubReport.Finding(new PartitionId(finding.getPartition()), finding.getSentence()));
-        }
-        return new ScrubReport(
-                response.getPartitions(),
-                response.getPartitionsDone(),
-                response.getPartitionsNotCompared(),
-                response.getRows(),
-                response.getBytes(),
-                response.getDamagedRows(),
-                response.getUnreadable(),
-                response.getDifferences(),
-                response.getMended(),
-                response.getUndecided(),
-                all);
     }
 }

@@ -11,7 +11,7 @@ import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Failure.Reason;
-import io.dotkv.replication.api.WriteResult;
+import io.dotkv.replication.api.Result;
 import io.grpc.Status.Code;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -66,26 +66,17 @@ public final class StatusTable {
                         + "pending responses, and retry later."));
     }
 
-    public static com.google.rpc.Status of(WriteResult.NotApplied result) {
-        return begin(result.failure())
-                .addDetails(Any.pack(WriteOutcome.newBuilder()
-                        .setOutcome(Outcome.NOT_APPLIED)
-                        .setRequired(result.required())
-                        .setRequestId(result.requestId())
-                        .build()))
-                .build();
-    }
-
-    public static com.google.rpc.Status of(WriteResult.Unknown result) {
-        return begin(result.failure())
-                .addDetails(Any.pack(WriteOutcome.newBuilder()
-                        .setOutcome(Outcome.UNKNOWN)
-                        .setRequired(result.required())
-                        .setRequestId(result.requestId())
-                        .setDot(result.dot().map(Dot::toString).orElse(""))
-                        .addAllAcknowledgedBy(ReplicationAnswerCodec.names(result.acknowledgedBy()))
-                        .build()))
-                .build();
+    /** With what is known of the outcome of a write. */
+    public static com.google.rpc.Status ofWrite(Result.Failed<?> failed, String requestId) {
+        WriteOutcome.Builder outcome = WriteOutcome.newBuilder()
+                .setOutcome(failed instanceof Result.Unknown ? Outcome.UNKNOWN : Outcome.NOT_APPLIED)
+                .setRequestId(requestId);
+        if (failed.failure().detail() instanceof Failure.Progress progress) {
+            outcome.setRequired(progress.required())
+                    .setDot(progress.dot().map(Dot::toString).orElse(""))
+                    .addAllAcknowledgedBy(ReplicationAnswerCodec.names(progress.acknowledgedBy()));
+        }
+        return begin(failed.failure()).addDetails(Any.pack(outcome.build())).build();
     }
 
     /** Of a request that breaks the rules of the proto, with every field that does. */

@@ -14,10 +14,10 @@ import io.dotkv.proto.strict.v1.Operation;
 import io.dotkv.proto.strict.v1.PutRequest;
 import io.dotkv.proto.strict.v1.Result;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.WriteResult;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.replication.grpc.codec.StatusTable;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.storage.api.strict.Group;
@@ -181,9 +181,9 @@ public final class TransactionCodec {
     }
 
     private static FailureException impossible(String why, String requestId) {
-        return new FailureException(new WriteResult.NotApplied(
-                new Failure(Failure.Reason.CHANGE_IMPOSSIBLE, "The strict write was not applied: " + why + "."),
-                0,
+        return new FailureException(StatusTable.ofWrite(
+                new io.dotkv.replication.api.Result.NotApplied<>(new Failure(
+                        Failure.Reason.CHANGE_IMPOSSIBLE, "The strict write was not applied: " + why + ".")),
                 requestId));
     }
 

@@ -1,0 +1,45 @@
+package io.dotkv.replication.coordinate;
+
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Content;
+import io.dotkv.replication.api.KeyContent;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.Topology;
+import java.util.List;
+
+/** The join of what these nodes have of a row. */
+public record JoinedRow(Row row, List<NodeId> answeredBy) {
+
+    /** The plain values, as many of them as the answer may have. */
+    public Result<PlainValues> values(Operation.Read read, Topology topology) {
+        PlainView whole = PlainView.of(row);
+        if (read.portion().isTooSmallFor(whole.values())) {
+            return new Result.NotApplied<>(FailureMessages.answerTooLarge(
+                    FailureMessages.subject(read),
+                    read.portion().of(whole.values()),
+                    read.portion().bytes()));
+        }
+        PlainView part = whole.within(read.portion());
+        return new Result.Done<>(new PlainValues(
+                part.values(),
+                part.types(),
+                topology.tokens().context(topology.partitionOf(read.key()), part.context()),
+                answeredBy,
+                part.dotsLeftOut()));
+    }
+
+    /** Everything under the key. */
+    public Result<KeyContent> content(Operation.Read read) {
+        try {
+            return new Result.Done<>(new KeyContent(Content.of(row.leaves()), answeredBy));
+        } catch (MalformedException e) {
+            return new Result.NotApplied<>(
+                    FailureMessages.unknownType(FailureMessages.subject(read), String.valueOf(e.getMessage())));
+        }
+    }
+}
