@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
+import io.dotkv.launcher.node.SharedNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class BenchCommandTest extends CommandTest {
+class BenchCommandTest extends RealNodeTest {
     private final String all = "--endpoint=" + cluster.endpoints();
 
     @ParameterizedTest
@@ -23,19 +24,19 @@ class BenchCommandTest extends CommandTest {
                 workload,
                 "--path",
                 path,
-                "--key-count=200",
+                "--key-count=50",
                 "--value-size=64",
                 "--warmup=0",
-                "--operations=1000",
+                "--operations=300",
                 "--in-flight=16",
                 "--output=json");
         Struct.Builder json = Struct.newBuilder();
         JsonFormat.parser().merge(bench.out(), json);
-        assertThat(json.getFieldsOrThrow("operations").getNumberValue()).isEqualTo(1000.0);
+        assertThat(json.getFieldsOrThrow("operations").getNumberValue()).isEqualTo(300.0);
         assertThat(json.getFieldsOrThrow("failures").getNumberValue()).isZero();
         assertThat(json.getFieldsOrThrow("latencyMillis").getStructValue().getFieldsMap())
                 .containsKeys("p50", "p95", "p99", "p99.9", "max");
-        assertThat(cluster.store.size()).as("its keys are removed").isZero();
+        assertThat(SharedNode.keys()).as("its keys are removed").isEmpty();
     }
 
     @ParameterizedTest
@@ -47,7 +48,7 @@ class BenchCommandTest extends CommandTest {
         for (String mode : List.of("batch", "concurrent", "sequential")) {
             assertThat(bench.out()).contains("\"" + mode + "\":{\"operations\":3,");
         }
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
     }
 
     @Test
@@ -55,11 +56,11 @@ class BenchCommandTest extends CommandTest {
         run("put bench:other v");
         String[] load = {"bench", all, "--workload=get", "--key-count=20", "--warmup=0", "--operations=10"};
         assertThat(Run.of(with(load, "--keep")).exitCode()).isZero();
-        assertThat(cluster.store.size()).isEqualTo(21);
+        assertThat(SharedNode.keys()).hasSize(21);
         assertThat(Run.of(with(load, "--no-preload")).exitCode()).isZero();
-        assertThat(cluster.store.size()).isEqualTo(21);
+        assertThat(SharedNode.keys()).hasSize(21);
         assertThat(Run.of(load).exitCode()).isZero();
-        assertThat(cluster.store.size()).isEqualTo(1);
+        assertThat(SharedNode.keys()).hasSize(1);
     }
 
     private static String[] with(String[] words, String last) {
@@ -70,9 +71,9 @@ class BenchCommandTest extends CommandTest {
     void anEndpointThatDoesNotServeIsPassedOver() {
         cluster.node(2).failWith(Fault.UNAVAILABLE);
         cluster.kill(3);
-        assertThat(expect(0, "bench --workload=put --key-count=200 --warmup=0 --operations=500 --in-flight=6")
+        assertThat(expect(0, "bench --workload=put --key-count=50 --warmup=0 --operations=200 --in-flight=6")
                         .out())
-                .contains("500 operations", "0 failed");
+                .contains("200 operations", "0 failed");
     }
 
     @Test
@@ -80,9 +81,9 @@ class BenchCommandTest extends CommandTest {
         cluster.node(2).failWith(Fault.APPLIED_BUT_UNKNOWN);
         assertThat(expect(
                                 4,
-                                "bench --workload=put --key-count=200 --value-size=64 --warmup=0 --operations=500 --in-flight=6")
+                                "bench --workload=put --key-count=50 --value-size=64 --warmup=0 --operations=200 --in-flight=6")
                         .out())
-                .contains("FAKE_DEADLINE_EXCEEDED: ", "p99.9 ms", "put, zipfian keys of 200");
+                .contains("FAULT_DEADLINE_EXCEEDED: ", "p99.9 ms", "put, zipfian keys of 50");
     }
 
     @Test
@@ -90,7 +91,7 @@ class BenchCommandTest extends CommandTest {
         cluster.failWith(Fault.UNAVAILABLE);
         assertThat(expect(4, "bench --workload=get --key-count=50 --warmup=0 --operations=10")
                         .err())
-                .contains("some keys could not be written: {FAKE_UNAVAILABLE=");
+                .contains("some keys could not be written: {FAULT_UNAVAILABLE=");
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-class ClusterCommandsTest extends CommandTest {
+class ClusterCommandsTest extends FakeClusterTest {
     private final String all = "--endpoint=" + cluster.endpoints();
 
     @Test

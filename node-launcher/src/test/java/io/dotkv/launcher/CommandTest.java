@@ -5,27 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.launcher.demo.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
-/** Runs commands against a fake cluster. */
+/** Runs commands in this process. */
 @Tag("integration")
 abstract class CommandTest {
-    final FakeCluster cluster;
-
-    /** With three nodes. */
-    CommandTest() {
-        this(3);
-    }
-
-    CommandTest(int nodes) {
-        cluster = new FakeCluster(nodes);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
+    /** The value of {@code --endpoint} that names all nodes. */
+    abstract String endpoints();
 
     /** Runs a line, at all nodes unless it names others; further words are taken as they are. */
     Run run(String line, String... more) {
@@ -33,7 +19,7 @@ abstract class CommandTest {
         words.addAll(List.of(more));
         if (words.stream().noneMatch(word -> word.startsWith("--endpoint"))) {
             int end = words.indexOf("--");
-            words.add(end < 0 ? words.size() : end, "--endpoint=" + cluster.endpoints());
+            words.add(end < 0 ? words.size() : end, "--endpoint=" + endpoints());
         }
         return Run.of(words.toArray(String[]::new));
     }

@@ -3,10 +3,6 @@ package io.dotkv.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.ReadResponse;
-import io.dotkv.proto.replication.v1.SetValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Somebody has stored keys and values that a terminal would obey; another looks at them. */
-class EscapeSequencesTest extends CommandTest {
+class EscapeSequencesTest extends RealNodeTest {
     EscapeSequencesTest() {
         super(1);
     }
@@ -35,10 +31,7 @@ class EscapeSequencesTest extends CommandTest {
     void store() {
         expect(0, "put note", EVIL);
         expect(0, "put", "key" + EVIL, "v");
-        cluster.node(1).replication.content = ReadResponse.newBuilder()
-                .setPresence(Presence.FOUND)
-                .setContent(Content.newBuilder().setSet(SetValue.newBuilder().addElements("el" + EVIL)))
-                .build();
+        expect(0, "update typed set add", "el" + EVIL);
     }
 
     static Stream<List<String>> commands() {
@@ -97,7 +90,7 @@ class EscapeSequencesTest extends CommandTest {
         assertThat(run("get note -o raw").out()).isEqualTo(EVIL);
         assertThat(Run.atTerminal("", "get", "note", "-o", "raw", at).out()).isEqualTo(EVIL);
         assertThat(run("read typed -o raw").out()).isEqualTo("el" + EVIL + "\n");
-        assertThat(run("scan -o raw").out()).isEqualTo("key" + EVIL + "\nnote\n");
+        assertThat(run("scan -o raw").out()).isEqualTo("key" + EVIL + "\nnote\ntyped\n");
         assertThat(run("dump --format tsv").bytes())
                 .isEqualTo(ByteString.copyFromUtf8("key" + EVIL + "\tv\nnote\t" + EVIL + "\n"));
     }

@@ -2,14 +2,16 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.node.SharedNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FailOverTest extends CommandTest {
+class FailOverTest extends RealNodeTest {
     /** @param said parts of what is said on standard error, with semicolons between them */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -55,22 +57,23 @@ class FailOverTest extends CommandTest {
     void anUnknownOutcomeIsNotTriedElsewhereAndNamesTheRequestId() {
         cluster.node(1).failWith(Fault.APPLIED_BUT_UNKNOWN);
         assertThat(expect(5, "put k v --request-id my-write").err()).contains("--request-id my-write");
-        assertThat(cluster.store.events()).isEqualTo(1);
+        assertThat(cluster.putIds()).containsExactly("my-write");
+ assertThat(SharedNode.keys()).hasSize(1);
     }
 
     @Test
     void withRetryAnUnknownOutcomeIsSettledAsTheSameWrite() {
         int[] calls = {0};
-        cluster.node(1).replication.faults = key -> calls[0]++ < 3 ? Fault.APPLIED_BUT_UNKNOWN : Fault.NONE;
+        cluster.node(1).faults = key -> calls[0]++ < 3 ? Fault.APPLIED_BUT_UNKNOWN : Fault.NONE;
         expect(0, "put k v --retry");
         assertThat(calls[0]).isEqualTo(4);
-        assertThat(cluster.store.events()).isEqualTo(1);
+        assertThat(Set.copyOf(cluster.putIds())).hasSize(1);
     }
 
     @Test
     void aWriteThatWasOnceUnknownStaysUnknownWhenTheRetriesEnd() {
         int[] calls = {0};
-        cluster.node(1).replication.faults = key -> calls[0]++ < 1 ? Fault.APPLIED_BUT_UNKNOWN : Fault.UNAVAILABLE;
+        cluster.node(1).faults = key -> calls[0]++ < 1 ? Fault.APPLIED_BUT_UNKNOWN : Fault.UNAVAILABLE;
         String one = "--endpoint=" + cluster.node(1).endpoint();
         expect(5, "put k v", one, "--retry", "--timeout=400ms");
     }

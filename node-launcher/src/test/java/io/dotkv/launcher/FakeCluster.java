@@ -1,14 +1,11 @@
 package io.dotkv.launcher;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
 import io.dotkv.proto.storage.v1.GetUsageResponse;
 import io.dotkv.proto.storage.v1.PeerLag;
-import io.dotkv.proto.storage.v1.ScanRequest;
-import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceImplBase;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -19,20 +16,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Nodes n1, n2, … on loopback ports, all serving one store. What tests of the command line talk to. */
+/** Nodes n1, n2, … on loopback ports, which report states that one real node cannot have: members that lag, differ or are dead, moves, and damage. They hold no keys. */
 final class FakeCluster implements AutoCloseable {
     /** One node. */
     static final class Node implements AutoCloseable {
         final String name;
-        final FakeReplication replication;
+        final FakeRepairs replication;
         private final Server server;
         private volatile UnaryOperator<DescribeResponse.Builder> description = told -> told;
         private volatile boolean hearsNobody;
 
-        private Node(String name, FakeReplication replication, Server server) {
+        private Node(String name, FakeRepairs replication, Server server) {
             this.name = name;
             this.replication = replication;
             this.server = server;
@@ -47,10 +43,7 @@ final class FakeCluster implements AutoCloseable {
             return "127.0.0.1:" + server.getPort();
         }
 
-        /** Every operation of this node meets this fault. */
-        void failWith(Fault fault) {
-            replication.faults = key -> fault;
-        }
+        
 
         /** Its storage has heard of no other since it started. */
         void hearsNobody() {
@@ -63,7 +56,7 @@ final class FakeCluster implements AutoCloseable {
         }
     }
 
-    final FakeStore store = new FakeStore();
+    
     final FakeMembership membership = new FakeMembership();
 
     /** What is free on each disk. */
@@ -79,7 +72,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     private Node start(String name) {
-        FakeReplication replication = new FakeReplication(store);
+        FakeRepairs replication = new FakeRepairs();
         try {
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                     .directExecutor()
@@ -136,13 +129,7 @@ final class FakeCluster implements AutoCloseable {
                 answers.onCompleted();
             }
 
-            @Override
-            public void scan(ScanRequest request, StreamObserver<ScanResponse> answers) {
-                answers.onNext(ScanResponse.newBuilder()
-                        .setPage(store.localScan(request))
-                        .build());
-                answers.onCompleted();
-            }
+            
         };
     }
 
@@ -165,15 +152,7 @@ final class FakeCluster implements AutoCloseable {
         return nodes.get(number - 1);
     }
 
-    /** Every operation of every node meets this fault. */
-    void failWith(Fault fault) {
-        faults(_ -> fault);
-    }
-
-    /** What the operations of every node meet, by their keys. */
-    void faults(Function<ByteString, Fault> faults) {
-        nodes.forEach(node -> node.replication.faults = faults);
-    }
+    
 
     /** The value of {@code --endpoint} that names all nodes. */
     String endpoints() {

@@ -18,9 +18,11 @@ import picocli.CommandLine.HelpCommand;
 class HelpTest {
     private static final Set<String> UNTIL_STOPPED_OR_TRIVIAL = Set.of("node", "version");
 
+    private static final CommandLine ALL = Dotkv.commandLine(Console.ofProcess());
+
     static Stream<String> commands() {
         List<String> names = new ArrayList<>();
-        collect(Dotkv.commandLine(Console.ofProcess()), "", names);
+        collect(ALL, "", names);
         return names.stream();
     }
 
@@ -37,7 +39,7 @@ class HelpTest {
     @MethodSource("commands")
     void theHelpOfEveryCommandNamesItsOptionsAndExitCodes(String command) {
         List<String> arguments = new ArrayList<>(Arrays.asList(command.split(" ", -1)));
-        CommandLine found = Dotkv.commandLine(Console.ofProcess());
+        CommandLine found = ALL;
         for (String name : arguments) {
             found = Objects.requireNonNull(found.getSubcommands().get(name), name);
         }

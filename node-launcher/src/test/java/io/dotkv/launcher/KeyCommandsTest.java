@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
+import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class KeyCommandsTest extends CommandTest {
+class KeyCommandsTest extends RealNodeTest {
     KeyCommandsTest() {
         super(1);
     }
@@ -57,11 +59,15 @@ class KeyCommandsTest extends CommandTest {
         assertThat(Run.of("cluster").exitCode()).isEqualTo(2);
     }
 
+    private static String contextOf(String key) {
+        return SharedNode.stub().get(GetRequest.newBuilder().setKey(key).build()).getContext();
+    }
+
     @Test
     void whatWasPutIsThere() {
-        assertThat(expect(0, "put cart:42 '3 apples'").out()).contains("stored", "cart:42", "n1, n2", "seen:1");
+        assertThat(expect(0, "put cart:42 '3 apples'").out()).containsPattern("stored +cart:42\non +n1\n.*\ncontext +\\S+\n");
         Run get = expect(0, "get cart:42");
-        assertThat(get.out()).contains("3 apples", "seen:1");
+        assertThat(get.out()).contains("3 apples", contextOf("cart:42"));
         assertThat(get.err()).isEmpty();
     }
 
@@ -84,10 +90,10 @@ class KeyCommandsTest extends CommandTest {
         expect(0, "put k right --context", context);
 
         Run get = expect(3, "get k");
-        assertThat(get.out()).contains("left", "right", "seen:3,2").doesNotContain("old");
+        assertThat(get.out()).contains("left", "right", contextOf("k")).doesNotContainPattern("value +old");
         assertThat(get.err()).contains("2 concurrent values", "--context");
 
-        assertThat(run("put k both --context seen:3,2").out()).contains("2 values");
+        assertThat(run("put k both --context", contextOf("k")).out()).contains("2 values");
         expect(0, "get k");
     }
 
@@ -111,7 +117,7 @@ class KeyCommandsTest extends CommandTest {
         GetResponse.Builder answer = GetResponse.newBuilder();
         JsonFormat.parser().merge(run("get k --output=json").out(), answer);
         assertThat(answer.getValues(0).getValue()).isEqualTo("v");
-        assertThat(answer.getContext()).isEqualTo("seen:1");
+        assertThat(answer.getContext()).isEqualTo(contextOf("k"));
     }
 
     @Test
@@ -165,8 +171,10 @@ class KeyCommandsTest extends CommandTest {
 
     @Test
     void theSameRequestIdIsTheSameWrite() {
-        run("put k v --request-id once");
-        run("put k v --request-id once");
-        assertThat(cluster.store.events()).isEqualTo(1);
+        expect(0, "put k v --request-id once");
+        String first = run("get k").out();
+        expect(0, "put k v --request-id once");
+
+        assertThat(run("get k").out()).isEqualTo(first);
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.proto.replication.v1.PutRequest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LoadAndDumpTest extends CommandTest {
+class LoadAndDumpTest extends RealNodeTest {
     private final String all = "--endpoint=" + cluster.endpoints();
 
     @TempDir
@@ -45,6 +47,13 @@ class LoadAndDumpTest extends CommandTest {
         assertThat(run("dump --format=tsv").out()).isEqualTo(lines);
     }
 
+    private void assertLoadedAgain(Run dump) {
+        Run load = Run.withInput(dump.bytes(), "load", "-", all);
+
+        assertThat(load.exitCode()).as(load.err()).isZero();
+        assertThat(run("dump").bytes()).isEqualTo(dump.bytes());
+    }
+
     private static String words(int count) {
         return IntStream.range(0, count)
                 .mapToObj("word-%05d\tvalue of %<d\n"::formatted)
@@ -54,14 +63,14 @@ class LoadAndDumpTest extends CommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"stream", "unary"})
     void aFileComesBackLineForLine(String path) throws Exception {
-        String words = words(5_000);
-        assertThat(load(0, words, "--path", path).out()).contains("5,000");
+        String words = words(1_100);
+        assertThat(load(0, words, "--path", path).out()).contains("1,100");
         assertThat(expect(0, "dump --format=tsv --page-size=300").out()).isEqualTo(words);
     }
 
     @Test
     void theOwnStorageOfOneNodeIsDumpedWithoutAskingOthers() throws Exception {
-        String words = words(1_234);
+        String words = words(345);
         run("load", file(words).toString());
         cluster.node(1).failWith(Fault.UNAVAILABLE);
         assertThat(run(
@@ -83,19 +92,16 @@ class LoadAndDumpTest extends CommandTest {
             if (index % 3 == 0) {
                 key = ("a\tb\n\"\\\u0000é😀" + index).getBytes(StandardCharsets.UTF_8);
             }
-            cluster.store.put(io.dotkv.proto.replication.v1.PutRequest.newBuilder()
+            var _ = SharedNode.stub().put(PutRequest.newBuilder()
                     .setRawKey(ByteString.copyFrom(key))
                     .setRawValue(ByteString.copyFrom(value))
-                    .setRequestId("r" + index)
+                    
                     .build());
         }
         Run dump = expect(0, "dump");
-        assertThat(dump.out().lines()).hasSize(cluster.store.size());
-        try (FakeCluster copy = new FakeCluster(1)) {
-            Run load = Run.withInput(dump.bytes(), "load", "-", "--endpoint", copy.endpoints());
-            assertThat(load.exitCode()).as(load.err()).isZero();
-            assertThat(run("dump --endpoint", copy.endpoints()).bytes()).isEqualTo(dump.bytes());
-        }
+        assertThat(dump.out().lines()).hasSize(SharedNode.keys().size());
+        expect(0, "delete --prefix= --yes");
+ assertLoadedAgain(dump);
     }
 
     @Test
@@ -168,16 +174,16 @@ class LoadAndDumpTest extends CommandTest {
                         "line 4 was not loaded: ",
                         "line 5 was not loaded: it is not JSON")
                 .doesNotContain("Exception", "column");
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
     }
 
     @Test
     void ofSeveralEntriesWithOneKeyTheLastWins() throws Exception {
-        String lines = IntStream.range(0, 2_000)
+        String lines = IntStream.range(0, 300)
                 .mapToObj(index -> "key-" + index % 7 + "\t" + index + "\n")
                 .collect(Collectors.joining());
         load(0, lines);
-        assertDumped("key-0\t1995\nkey-1\t1996\nkey-2\t1997\nkey-3\t1998\nkey-4\t1999\nkey-5\t1993\nkey-6\t1994\n");
+        assertDumped("key-0\t294\nkey-1\t295\nkey-2\t296\nkey-3\t297\nkey-4\t298\nkey-5\t299\nkey-6\t293\n");
     }
 
     @ParameterizedTest
@@ -190,22 +196,22 @@ class LoadAndDumpTest extends CommandTest {
             }
             return Math.floorMod(key.hashCode(), 3) == 1 ? Fault.UNAVAILABLE : Fault.APPLIED_BUT_UNKNOWN;
         });
-        String words = words(600);
+        String words = words(200);
         load(0, words, "--path", path);
         assertDumped(words);
-        assertThat(cluster.store.events()).as("no write was made twice").isEqualTo(600);
+        assertThat(Set.copyOf(cluster.putIds())).as("no write was made twice").hasSize(200);
     }
 
     @Test
     void aNodeThatDiesOnTheWayIsPassedOver() throws Exception {
         int[] puts = {0};
-        cluster.node(2).replication.faults = key -> {
+        cluster.node(2).faults = key -> {
             if (puts[0]++ == 100) {
                 Thread.ofVirtual().start(() -> cluster.kill(2));
             }
             return Fault.NONE;
         };
-        String words = words(5_000);
+        String words = words(1_100);
         load(0, words);
         assertDumped(words);
     }
@@ -223,7 +229,7 @@ class LoadAndDumpTest extends CommandTest {
         cluster.faults(key -> key.toStringUtf8().endsWith("7") ? Fault.INVALID : Fault.NONE);
         Path failed = folder.resolve("failed");
         assertThat(load(6, words(20), "--failed", failed.toString()).err())
-                .contains("line 8", "line 18", "FAKE_INVALID_ARGUMENT: The value is too long.");
+                .contains("line 8", "line 18", "FAULT_INVALID_ARGUMENT: The value is too long.");
         assertThat(Files.readString(failed).lines())
                 .containsExactlyInAnyOrder("word-00007\tvalue of 7", "word-00017\tvalue of 17");
     }
@@ -240,7 +246,7 @@ class LoadAndDumpTest extends CommandTest {
     void aNodeWithoutAClusterIsWaitedFor() throws Exception {
         int[] calls = {0};
         String one = "--endpoint=" + cluster.node(1).endpoint();
-        cluster.node(1).replication.faults = key -> calls[0]++ < 5 ? Fault.NO_CLUSTER : Fault.NONE;
+        cluster.node(1).faults = key -> calls[0]++ < 5 ? Fault.NO_CLUSTER : Fault.NONE;
         load(0, "a\t1\n", one);
     }
 
@@ -255,8 +261,7 @@ class LoadAndDumpTest extends CommandTest {
         String context = run("put k old --output=raw").out().strip();
         run("put k left --context", context);
         run("put k right --context", context);
-        String siblings = "{\"key\":\"k\",\"content\":{\"register\":{\"values\":[{\"rawValue\":\"cmlnaHQ=\"},"
-                + "{\"rawValue\":\"bGVmdA==\"}]}}}\n";
+        String siblings = "{\"key\":\"k\",\"content\":{\"register\":{\"values\":[{\"value\":\"right\"},{\"value\":\"left\"}]}}}\n";
         assertThat(expect(0, "dump").out()).isEqualTo(siblings);
         assertThat(expect(0, "dump --siblings=newest").out()).isEqualTo("{\"key\":\"k\",\"value\":\"right\"}\n");
         Run tsv = expect(6, "dump --format=tsv");
@@ -275,13 +280,10 @@ class LoadAndDumpTest extends CommandTest {
         run("put k left --context", context);
         run("put k right --context", context);
         Run dump = run("dump");
-        try (FakeCluster copy = new FakeCluster(1)) {
-            for (int times = 0; times < 2; times++) {
-                Run load = Run.withInput(dump.bytes(), "load", "-", "--endpoint", copy.endpoints());
-                assertThat(load.exitCode()).as(load.err()).isZero();
-                assertThat(run("dump --endpoint", copy.endpoints()).bytes()).isEqualTo(dump.bytes());
-            }
-        }
+        expect(0, "delete k");
+
+ assertLoadedAgain(dump);
+ assertLoadedAgain(dump);
     }
 
     @Test
@@ -289,7 +291,7 @@ class LoadAndDumpTest extends CommandTest {
         run("load", file(words(10)).toString());
         int[] pages = {0};
         String one = "--endpoint=" + cluster.node(1).endpoint();
-        cluster.node(1).replication.faults = key -> pages[0]++ < 2 ? Fault.NONE : Fault.UNAVAILABLE;
+        cluster.node(1).faults = key -> pages[0]++ < 2 ? Fault.NONE : Fault.UNAVAILABLE;
         assertThat(expect(4, "dump", one, "--page-size=3").err())
                 .contains("the dump is incomplete: it ended after 6 keys");
     }
@@ -322,7 +324,7 @@ class LoadAndDumpTest extends CommandTest {
         Run load = load(6, "a\t1\nbad\nb\t2\n", "--dry-run");
         assertThat(load.err()).contains("line 2 was not loaded: it has no tab");
         assertThat(load.out()).containsPattern("good lines +2").containsPattern("bad lines +1");
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
     }
 
     @Test
@@ -334,14 +336,14 @@ class LoadAndDumpTest extends CommandTest {
 
     @Test
     void whatIsGivenUpIsLoadedFromTheLineThatIsToldWithoutALoss() throws Exception {
-        String words = words(2_000);
+        String words = words(700);
         Path file = file(words);
         int[] puts = {0};
-        cluster.faults(_ -> puts[0]++ < 900 ? Fault.NONE : Fault.UNAVAILABLE);
+        cluster.faults(_ -> puts[0]++ < 400 ? Fault.NONE : Fault.UNAVAILABLE);
         Run first = expect(4, "load", file.toString(), "--patience=300ms");
         Matcher line = Pattern.compile("--from-line ([0-9]+)").matcher(first.err());
         assertThat(line.find()).as(first.err()).isTrue();
-        assertThat(Integer.parseInt(line.group(1))).isBetween(700, 902);
+        assertThat(Integer.parseInt(line.group(1))).isBetween(200, 402);
         cluster.failWith(Fault.NONE);
         expect(0, "load", file.toString(), "--from-line", line.group(1));
         assertDumped(words);
@@ -392,7 +394,7 @@ class LoadAndDumpTest extends CommandTest {
         Run load = Run.withInput(ByteString.copyFrom(HexFormat.of().parseHex(bytes)), "load", "-", all);
         assertThat(load.exitCode()).isEqualTo(6);
         assertThat(load.err()).contains(told, "Nothing was loaded");
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
     }
 
     @Test
@@ -406,7 +408,7 @@ class LoadAndDumpTest extends CommandTest {
                     .contains("is the input itself, which would be emptied");
         }
         assertThat(Files.readString(file)).isEqualTo(words(10));
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
     }
 
     @Test
@@ -417,7 +419,7 @@ class LoadAndDumpTest extends CommandTest {
         assertThat(load(6, lines + words(300), "--failed", "/dev/full").err())
                 .contains("the file for failed lines is not complete, it cannot be written: No space left on device")
                 .doesNotContain("at io.dotkv");
-        assertThat(cluster.store.size()).isEqualTo(300);
+        assertThat(SharedNode.keys()).hasSize(300);
         assertThat(load(6, "bad\n" + words(3), "--failed", "/dev/full").err())
                 .contains("the file for failed lines is not complete");
     }

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.proto.strict.v1.LockRequest;
+import io.dotkv.proto.strict.v1.UnlockRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -23,11 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code dotkv lock} around real jobs. What concerns its own process is tried through the start script. */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
+@ExtendWith(SharedNode.class)
 class LockCommandTest {
     /** Writes its process id to NAME.pid, and runs as long as that file exists. A second argument is its trap. */
     private static final String WORKER = """
@@ -38,14 +44,16 @@ class LockCommandTest {
             """;
 
     @AutoClose
-    private final FakeLocks locks = new FakeLocks();
+    private final Relay node = new Relay();
+
+    private final String name = "job-" + UUID.randomUUID();
 
     @TempDir
     private Path folder;
 
     private Distribution program;
 
-    LockCommandTest() throws IOException {}
+    
 
     @BeforeEach
     void install() throws IOException {
@@ -65,7 +73,7 @@ class LockCommandTest {
 
     private Run lock(String options, String... command) {
         return Run.of(Stream.concat(
-                        Stream.of(("lock job -e " + locks.endpoint() + " " + options + " --").split(" ")),
+                        Stream.of(("lock " + name + " -e " + node.endpoint() + " " + options + " --").split(" ")),
                         Stream.of(command))
                 .toArray(String[]::new));
     }
@@ -76,8 +84,29 @@ class LockCommandTest {
                 task -> Thread.ofPlatform().daemon().start(task));
     }
 
+    /** Runs {@code dotkv lease} at the node itself. */
+    private static Run lease(String... words) {
+        return Run.of(Stream.concat(Stream.of("lease", "-t", "1m", "-e", SharedNode.endpoint().toString()), Stream.of(words)).toArray(String[]::new));
+    }
+
+    /** Lets somebody else hold the lock; the lease. */
+    private String heldByAnother() {
+        String lease = lease("grant", "--ttl", "5m").out().strip();
+        assertThat(lease("lock", lease, name).exitCode()).isZero();
+        return lease;
+    }
+
+    /** Those with which the command has asked for the lock. */
+    private List<String> leases() {
+        return node.received(LockRequest.class).stream().map(LockRequest::getLease).toList();
+    }
+
+    private static void revoke(String lease) {
+        assertThat(lease("revoke", lease).exitCode()).isZero();
+    }
+
     private String wrapper() {
-        return "dotkv lock job --ttl 5m -t 2m -e " + locks.endpoint();
+        return "dotkv lock " + name + " --ttl 5m -t 2m -e " + node.endpoint();
     }
 
     private static void await(String what, BooleanSupplier condition) {
@@ -107,7 +136,7 @@ class LockCommandTest {
     @Test
     void theExitCodeIsThatOfTheCommandAsAShellTellsIt() throws Exception {
         String options = "--ttl 5m -t 1m";
-        assertThat(lock(options, "sh", "-c", "exit $((DOTKV_LOCK_TOKEN * 6))").exitCode())
+        assertThat(lock(options, "sh", "-c", "exit $((DOTKV_LOCK_TOKEN > 0 ? 42 : 1))").exitCode())
                 .isEqualTo(42);
         assertThat(lock(options, "sh", "-c", "kill -KILL $$").exitCode()).isEqualTo(137);
         assertThat(lock(options, program.script("plain", "exit $1").toString(), "9")
@@ -119,29 +148,33 @@ class LockCommandTest {
         Run missing = lock(options, "no-such-program");
         assertThat(missing.exitCode()).isEqualTo(127);
         assertThat(missing.err()).isEqualTo("dotkv: no-such-program: command not found\n");
-        assertThat(locks.leases).isEmpty();
+        assertThat(leases()).isNotEmpty().allMatch(lease -> lease("keep-alive", lease).exitCode() == 6, "has ended");
     }
 
     @Test
     void withNoWaitItAsksOnce() {
-        locks.isHeldByOthers = true;
+        var _ = heldByAnother();
         assertThat(lock("--no-wait -t 1m", "true").exitCode()).isEqualTo(12);
-        assertThat(locks.lockCalls).hasValue(1);
+        assertThat(leases()).hasSize(1);
         assertThat(lock("--no-wait --wait 1s", "true").exitCode()).isEqualTo(2);
     }
 
     @Test
     void aStandbyOutlastsAnOutageAndTheEndOfItsLease() throws Exception {
-        locks.isHeldByOthers = true;
+        String other = heldByAnother();
         var _ = lock("--no-wait -t 1m", "true"); // loads the classes of both sides
+        node.atOperation = operation -> {
+            if (operation instanceof LockRequest request && request.hasWait()) {
+                node.failWith(Fault.UNAVAILABLE);
+            }
+        };
         CompletableFuture<Run> standby = inBackground("--ttl 5m -t 2s", "exit 42");
-        await("it waits", () -> locks.lockCalls.get() > 2 || standby.isDone());
-        locks.isUnavailable = true;
-        int before = locks.lockCalls.get();
-        await("a call has used up its tries", () -> locks.lockCalls.get() > before + 8 || standby.isDone());
-        locks.leases.clear();
-        locks.isHeldByOthers = false;
-        locks.isUnavailable = false;
+        await("a call has used up its tries", () -> leases().size() > 11 || standby.isDone());
+
+        revoke(leases().getLast());
+        revoke(other);
+        node.atOperation = _ -> {};
+        node.failWith(Fault.NONE);
         assertThat(standby.get().exitCode()).as(standby.get().err()).isEqualTo(42);
         assertThat(standby.get().err()).contains("Still waiting for the lock.");
     }
@@ -152,7 +185,7 @@ class LockCommandTest {
                 "--ttl 15s -t 1m", "(./worker orphan &); ./worker deaf : & set -m; ./worker outside & wait");
         List<String> workers = List.of("orphan", "deaf", "outside");
         workers.forEach(worker -> awaitFile(worker + ".pid"));
-        locks.leases.clear();
+        revoke(leases().getLast());
         assertThat(holder.get().exitCode()).isEqualTo(13);
         await("all workers are gone", () -> workers.stream().noneMatch(this::works));
     }
@@ -176,17 +209,21 @@ class LockCommandTest {
                 while [ -e job ]; do sleep 0.05; done
                 """);
         AtomicBoolean wasClean = new AtomicBoolean();
-        locks.atUnlock = () -> wasClean.set(Files.exists(folder.resolve("clean")));
+        node.atOperation = operation -> {
+            if (operation instanceof UnlockRequest) {
+                wasClean.set(Files.exists(folder.resolve("clean")));
+            }
+        };
         Process wrapper = program.start("exec " + wrapper() + " -- ./job");
         awaitFile("slow.pid");
-        for (String name : List.of("USR1", "USR2", "ALRM")) {
-            signal(wrapper, name);
-            awaitFile(name);
+        for (String each : List.of("USR1", "USR2", "ALRM")) {
+            signal(wrapper, each);
+            awaitFile(each);
         }
         signal(wrapper, "TERM");
         assertThat(program.ended(wrapper).exitCode()).isEqualTo(3);
         assertThat(wasClean).isTrue();
-        assertThat(locks.leases).isEmpty();
+        assertThat(leases()).isNotEmpty().allMatch(lease -> lease("keep-alive", lease).exitCode() == 6, "has ended");
     }
 
     @Test

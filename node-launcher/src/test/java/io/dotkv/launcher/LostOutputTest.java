@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LostOutputTest extends CommandTest {
+class LostOutputTest extends RealNodeTest {
     @TempDir
     private Path folder = Path.of("");
 
@@ -71,7 +71,7 @@ class LostOutputTest extends CommandTest {
                 "cluster status",
                 "cluster nodes",
                 "cluster layout",
-                "sim --seconds 0",
+                "sim --seed 3 --nodes 1",
                 "completion bash",
                 "version",
                 "--version",
@@ -95,8 +95,8 @@ class LostOutputTest extends CommandTest {
 
     @Test
     void aDumpEndsSoonAfterItsDiskIsFull() throws Exception {
-        String lines = IntStream.range(0, 5_000)
-                .mapToObj(number -> "key-" + number + "\t" + "x".repeat(100) + "\n")
+        String lines = IntStream.range(0, 1_000)
+                .mapToObj(number -> "key-" + number + "\t" + "x".repeat(500) + "\n")
                 .collect(Collectors.joining());
         Path file = Files.writeString(folder.resolve("in.tsv"), lines, StandardCharsets.UTF_8);
         expect(0, "load", file.toString(), "--endpoint=" + cluster.endpoints());
@@ -105,7 +105,7 @@ class LostOutputTest extends CommandTest {
             scans[0]++;
             return Fault.NONE;
         });
-        Run dump = onto(new Disk(100_000), "dump --page-size 100");
+        Run dump = onto(new Disk(100_000), "dump --page-size 20");
         assertThat(dump.exitCode()).as(dump.err()).isEqualTo(11);
         assertThat(scans[0]).as("pages that were asked for").isBetween(1, 49);
     }

@@ -3,8 +3,7 @@ package io.dotkv.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.proto.replication.v1.SetOperand;
-import io.dotkv.proto.replication.v1.SetOperation;
+import io.dotkv.launcher.node.SharedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ManyKeysTest extends CommandTest {
+class ManyKeysTest extends RealNodeTest {
     private final String at = "--endpoint=" + cluster.endpoints();
 
     @Test
@@ -39,13 +38,13 @@ class ManyKeysTest extends CommandTest {
         assertThat(Run.withInput(ByteString.copyFromUtf8(pairs + "no tab"), "put", "--pairs", "-", at)
                         .err())
                 .contains("line 251");
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
         assertThat(Run.withInput(ByteString.copyFromUtf8(pairs), "put", "--pairs", "-", at)
                         .exitCode())
                 .isZero();
         assertThat(expect(0, "get -o raw --keys", keyFile).out()).isEqualTo(String.join("\n", keys) + "\n");
         expect(0, "delete --keys", keyFile);
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
         cluster.failWith(Fault.UNAVAILABLE);
         assertThat(expect(4, "delete --keys", keyFile).err()).contains("100 failed, 150 not sent");
     }
@@ -53,17 +52,17 @@ class ManyKeysTest extends CommandTest {
     @Test
     void keysThatWereNotAppliedGoToTheNextEndpoint() {
         cluster.kill(1);
-        cluster.node(2).replication.faults = key -> key.toStringUtf8().equals("b") ? Fault.UNAVAILABLE : Fault.NONE;
+        cluster.node(2).faults = key -> key.toStringUtf8().equals("b") ? Fault.UNAVAILABLE : Fault.NONE;
 
         expect(0, "put a 1 b 2");
 
-        assertThat(cluster.store.size()).isEqualTo(2);
+        assertThat(SharedNode.keys()).hasSize(2);
     }
 
     @Test
     void anUnknownOutcomeDeterminesTheExitCode() {
         Map<String, Fault> faults = Map.of("a", Fault.INVALID, "b", Fault.APPLIED_BUT_UNKNOWN);
-        cluster.node(1).replication.faults = key -> faults.getOrDefault(key.toStringUtf8(), Fault.NONE);
+        cluster.node(1).faults = key -> faults.getOrDefault(key.toStringUtf8(), Fault.NONE);
 
         Run put = expect(5, "put a 1 b 2 c 3 --request-id mine");
 
@@ -104,16 +103,12 @@ class ManyKeysTest extends CommandTest {
 
     @Test
     void theOptionsOfScansAndSetOperationsReachTheNode() {
-        FakeReplication node = cluster.node(1).replication;
-        expect(0, "put b v");
+        expect(0, "put 0 v a v b v c v");
+        assertThat(expect(0, "scan --from a --to c --reverse --keys-only").out()).isEqualTo("b\na\n");
 
-        assertThat(expect(0, "scan --from a --to c --reverse --keys-only").out())
-                .isEqualTo("b\n");
-        assertThat(node.lastScan.getRawStart().toStringUtf8()).isEqualTo("a");
-        assertThat(node.lastScan.getRawEnd().toStringUtf8()).isEqualTo("c");
-        assertThat(node.lastScan.getReverse() && node.lastScan.getKeysOnly()).isTrue();
-        assertThat(expect(0, "combine difference s t --remove-wins").out()).isEqualTo("a\nbase64:/w==\n");
-        assertThat(node.lastCombination.getOperation()).isEqualTo(SetOperation.DIFFERENCE);
-        assertThat(node.lastCombination.getSetsList()).hasSize(2).allMatch(SetOperand::getRemoveWins);
+        expect(0, "update s remove-wins-set add a b", "\u0001");
+        expect(0, "update t remove-wins-set add b");
+        expect(0, "update s set add other");
+        assertThat(expect(0, "combine difference s t --remove-wins").out()).isEqualTo("base64:AQ==\na\n");
     }
 }

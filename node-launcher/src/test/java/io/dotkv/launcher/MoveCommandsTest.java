@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class MoveCommandsTest extends CommandTest {
+class MoveCommandsTest extends FakeClusterTest {
     /** Partition 0 moves from n3 to n4, and so does partition 3. */
     private static GetLayoutResponse.Builder moving(GetLayoutResponse.Builder layout) {
         for (int partition : new int[] {0, 3}) {

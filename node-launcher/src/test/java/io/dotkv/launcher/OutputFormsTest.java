@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** What programs read, and what people read on a terminal. */
-class OutputFormsTest extends CommandTest {
+class OutputFormsTest extends RealNodeTest {
     OutputFormsTest() {
         super(1);
     }
@@ -26,10 +26,10 @@ class OutputFormsTest extends CommandTest {
     @Test
     void aFailedWriteIsJsonWithItsReasonOutcomeAndRequestId() {
         cluster.node(1).failWith(Fault.APPLIED_BUT_UNKNOWN);
-        JsonObject unknown = failure(run("put k v -o json --request-id mine"));
-        assertThat(unknown.get("reason").getAsString()).isEqualTo("FAKE_DEADLINE_EXCEEDED");
+        JsonObject unknown = failure(run("put k v -o json --request-id in-json"));
+        assertThat(unknown.get("reason").getAsString()).isEqualTo("FAULT_DEADLINE_EXCEEDED");
         assertThat(unknown.get("outcome").getAsString()).isEqualTo("UNKNOWN");
-        assertThat(unknown.get("requestId").getAsString()).isEqualTo("mine");
+        assertThat(unknown.get("requestId").getAsString()).isEqualTo("in-json");
         assertThat(unknown.get("exitCode").getAsInt()).isEqualTo(5);
         cluster.node(1).failWith(Fault.UNAVAILABLE);
         JsonObject notApplied = failure(run("update k counter add -o json"));
@@ -79,7 +79,7 @@ class OutputFormsTest extends CommandTest {
             Locale.setDefault(Locale.forLanguageTag(locale));
             try {
                 assertThat(String.format("%.1f", 0.5)).isNotEqualTo("0.5");
-                assertThat(run("cluster status").out()).contains("1.2 MB");
+                assertThat(run("cluster status").out()).containsPattern("[0-9][.][0-9] MB");
                 assertThat(run("put k v").out()).containsPattern("replaced  [01] value");
             } finally {
                 Locale.setDefault(before);

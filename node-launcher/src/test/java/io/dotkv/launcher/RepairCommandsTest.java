@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code dotkv cluster converge} and {@code dotkv scrub} say, and with which code they end. */
-class RepairCommandsTest extends CommandTest {
+class RepairCommandsTest extends FakeClusterTest {
     private static final String REACHED =
             "convergence: CONVERGED nodes { node: 'n1' contact: REACHED missing_events: 0 }";
     private static final String BEHIND = """
@@ -22,9 +22,7 @@ class RepairCommandsTest extends CommandTest {
             nodes { node: 'n3' contact: NOT_REACHED missing_events: 1203 missing_partitions: 12 }
             """;
 
-    RepairCommandsTest() {
-        super(1);
-    }
+    
 
     private void converges(String... answers) throws Exception {
         for (String answer : answers) {

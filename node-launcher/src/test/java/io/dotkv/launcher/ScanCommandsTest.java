@@ -2,10 +2,11 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.node.SharedNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ScanCommandsTest extends CommandTest {
+class ScanCommandsTest extends RealNodeTest {
     ScanCommandsTest() {
         super(2);
     }
@@ -47,7 +48,7 @@ class ScanCommandsTest extends CommandTest {
         Run no = Run.atTerminal("y\n", "delete", "--prefix", "user:", at);
         assertThat(no.exitCode()).isEqualTo(6);
         assertThat(no.err()).contains("Delete 3 keys that begin with user:? Write yes: ", "nothing was deleted");
-        assertThat(cluster.store.size()).isEqualTo(5);
+        assertThat(SharedNode.keys()).hasSize(5);
         Run yes = Run.atTerminal("yes\n", "delete", "--prefix", "user:", at);
         assertThat(yes.exitCode()).isZero();
         assertThat(yes.out()).isEqualTo("deleted  3 keys\n");
@@ -57,7 +58,7 @@ class ScanCommandsTest extends CommandTest {
     @Test
     void aScriptDeletesAPrefixWithYesOnly() {
         assertThat(expect(2, "delete --prefix user:").err()).contains("add --yes");
-        assertThat(cluster.store.size()).isEqualTo(5);
+        assertThat(SharedNode.keys()).hasSize(5);
         assertThat(run("delete --prefix user: --yes -o raw").out()).isEqualTo("3\n");
         assertThat(run("delete --prefix user: --yes -o json").out()).isEqualTo("{\"deleted\":0}\n");
     }
@@ -67,15 +68,15 @@ class ScanCommandsTest extends CommandTest {
         assertThat(run("delete").err()).contains("give either KEY or --prefix TEXT");
         expect(2, "delete a --prefix a --yes");
         expect(2, "delete --prefix a --yes --request-id one");
-        assertThat(cluster.store.size()).isEqualTo(5);
+        assertThat(SharedNode.keys()).hasSize(5);
     }
 
     @Test
     void aDeletionThatEndsEarlySaysHowFarItCame() {
-        cluster.node(1).replication.faults = key -> key.toStringUtf8().equals("user:2") ? Fault.INVALID : Fault.NONE;
+        cluster.node(1).faults = key -> key.toStringUtf8().equals("user:2") ? Fault.INVALID : Fault.NONE;
         assertThat(expect(6, "delete --prefix user: --yes").err())
                 .contains("at least 1 key is gone", "The value is too long.");
-        cluster.node(1).replication.faults = key -> Fault.NONE;
+        cluster.node(1).faults = key -> Fault.NONE;
         expect(0, "get user:2");
     }
 }

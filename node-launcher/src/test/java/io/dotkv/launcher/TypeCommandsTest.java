@@ -3,18 +3,13 @@ package io.dotkv.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.JsonFormat;
-import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.proto.replication.v1.CounterValue;
-import io.dotkv.proto.replication.v1.MapValue;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.ReadResponse;
-import io.dotkv.proto.replication.v1.SetValue;
 import io.dotkv.proto.replication.v1.UpdateRequest;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TypeCommandsTest extends CommandTest {
+class TypeCommandsTest extends RealNodeTest {
     TypeCommandsTest() {
         super(1);
     }
@@ -37,16 +32,17 @@ class TypeCommandsTest extends CommandTest {
                     register put v --field f --field g | {"map": {"fields": {"f": {"map": {"fields": {"g": {"register": {"value": "v"}}}}}}}}
                     """)
     void whatIsWrittenIsWhatIsSent(String words, String json) throws Exception {
-        int dashes = words.indexOf("-- ");
-        String command = "update k " + (dashes < 0 ? words : words.substring(0, dashes)) + " " + at + " --request-id=r "
+        String id = UUID.randomUUID().toString();
+ int dashes = words.indexOf("-- ");
+        String command = "update k " + (dashes < 0 ? words : words.substring(0, dashes)) + " " + at + " --request-id=" + id + " "
                 + (dashes < 0 ? "" : words.substring(dashes));
         Run run = Run.of(command.strip().split(" +"));
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.out()).contains("updated", "k", "n1, n2");
+        assertThat(run.out()).contains("updated", "k", "n1");
         UpdateRequest.Builder expected = UpdateRequest.newBuilder();
         JsonFormat.parser().merge(json, expected);
-        UpdateRequest sent = cluster.node(1).replication.lastUpdate;
-        assertThat(sent.getRequestId()).isEqualTo("r");
+        UpdateRequest sent = cluster.node(1).received(UpdateRequest.class).getFirst();
+        assertThat(sent.getRequestId()).isEqualTo(id);
         assertThat(sent.toBuilder()
                         .clearRawKey()
                         .clearRequestId()
@@ -80,16 +76,8 @@ class TypeCommandsTest extends CommandTest {
 
     @Test
     void aReadShowsEachValueWithItsTypeAndFields() {
-        Content inside = Content.newBuilder()
-                .setCounter(CounterValue.newBuilder().setValue(7))
-                .build();
-        cluster.node(1).replication.content = ReadResponse.newBuilder()
-                .setPresence(Presence.FOUND)
-                .setContent(Content.newBuilder()
-                        .setSet(SetValue.newBuilder().addElements("apples").addElements("pears"))
-                        .setMap(MapValue.newBuilder().putFields("visits", inside)))
-                .addAnsweredBy("n1")
-                .build();
+        expect(0, "update cart set add apples pears");
+ expect(0, "update cart counter add 7 --field visits");
         assertThat(expect(0, "read cart").out())
                 .containsPattern("set +apples")
                 .containsPattern("set +pears")

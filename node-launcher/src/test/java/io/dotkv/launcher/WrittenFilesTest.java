@@ -2,6 +2,7 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as people, editors and spreadsheets write them. */
-class WrittenFilesTest extends CommandTest {
+class WrittenFilesTest extends RealNodeTest {
     private static final String A = "{\"key\":\"a\",\"value\":\"1\"}";
     private static final String B = "{\"key\":\"b\",\"value\":\"2\"}";
 
@@ -129,7 +130,7 @@ class WrittenFilesTest extends CommandTest {
     @Test
     void aLineOfBothFormatsIsTakenByTheSuffix() throws IOException {
         expect(6, "load", file("broken.jsonl", "{\"key\":\"a\",\"value\":\"1\t2\"}\n"));
-        assertThat(cluster.store.size()).isZero();
+        assertThat(SharedNode.keys()).isEmpty();
         expect(0, "load", file("keys.tsv", "{\"id\":1}\tx\n"));
     }
 

@@ -56,7 +56,7 @@ final class Node {
     private volatile boolean isStopped;
     private boolean serving;
 
-    private Node(NodeSettings settings, LogQueue log) throws IOException {
+    Node(NodeSettings settings, LogQueue log) throws IOException {
         this.settings = settings;
         this.log = log;
         NodeSecurity security = NodeSecurity.open(
@@ -180,7 +180,7 @@ final class Node {
         System.exit(0);
     }
 
-    private boolean start() {
+    boolean start() {
         try {
             server.start();
         } catch (IOException e) {
@@ -201,6 +201,11 @@ final class Node {
         ports.scheduler().execute(this::watchHealth);
         ports.scheduler().schedule(this::giveBackMemory, GIVE_BACK_NANOS);
         return true;
+    }
+
+    /** The port on which it listens, once it has started. */
+    int port() {
+        return server.port();
     }
 
     private void giveBackMemory() {
@@ -241,7 +246,7 @@ final class Node {
     }
 
     /** Stops in order. A second caller waits for the first, so that a signal does not cut a stop short. */
-    private synchronized void stop() {
+    synchronized void stop() {
         if (!stopping.compareAndSet(false, true)) {
             return;
         }

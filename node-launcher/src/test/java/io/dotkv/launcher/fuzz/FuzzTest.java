@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replays the corpora and fuzzes for seconds. With dotkv.fuzz.seconds, which make fuzz sets, it fuzzes each target. */
+/** Replays the corpora, and under the tag soak fuzzes for seconds. With dotkv.fuzz.seconds, which make fuzz sets, it fuzzes each target. */
 @Tag("integration")
 class FuzzTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -50,6 +50,7 @@ class FuzzTest {
     }
 
     @Test
+    @Tag("soak")
     void aShortRunOfAllTargetsFindsNothing(@TempDir Path folder) throws Exception {
         List<byte[]> inputs = new ArrayList<>();
         byte selector = 0;

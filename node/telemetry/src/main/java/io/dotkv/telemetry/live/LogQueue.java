@@ -33,7 +33,8 @@ public final class LogQueue extends AsyncAppenderBase<ILoggingEvent> {
         return install(LogLevels.context().getLogger(Logger.ROOT_LOGGER_NAME));
     }
 
-    static LogQueue install(Logger logger) {
+    /** The same for the appender of another logger than the root. */
+    public static LogQueue install(Logger logger) {
         LogQueue queue = new LogQueue(logger);
         Appender<ILoggingEvent> stderr = logger.getAppender("stderr");
         if (stderr != null) {
