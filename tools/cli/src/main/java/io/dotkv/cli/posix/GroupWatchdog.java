@@ -18,6 +18,7 @@ final class GroupWatchdog implements AutoCloseable {
     private static final String SCRIPT = """
             exec >/dev/null 2>&1
             trap '' HUP INT TERM
+            read -r _
             read -r group || exit
             read -r _
             kill -s TERM -- "-$group" || exit
@@ -48,11 +49,17 @@ final class GroupWatchdog implements AutoCloseable {
         } catch (NotStarted e) {
             throw new IllegalStateException("the watchdog of the command did not start", e);
         }
+        // The first write takes long, and a command that starts is unguarded until its group is written.
+        tell("");
     }
 
     void watch(int group) {
+        tell(Integer.toString(group));
+    }
+
+    private void tell(String word) {
         try (Arena arena = Arena.ofConfined()) {
-            String line = group + "\n";
+            String line = word + "\n";
             LibC.call("write", writing, arena.allocateFrom(line, StandardCharsets.US_ASCII), size(line.length()));
         }
     }
