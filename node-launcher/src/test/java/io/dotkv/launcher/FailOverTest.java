@@ -58,7 +58,7 @@ class FailOverTest extends RealNodeTest {
         cluster.node(1).failWith(Fault.APPLIED_BUT_UNKNOWN);
         assertThat(expect(5, "put k v --request-id my-write").err()).contains("--request-id my-write");
         assertThat(cluster.putIds()).containsExactly("my-write");
- assertThat(SharedNode.keys()).hasSize(1);
+        assertThat(SharedNode.keys()).hasSize(1);
     }
 
     @Test

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Nodes n1, n2, … on loopback ports, which report states that one real node cannot have: members that lag, differ or are dead, moves, and damage. They hold no keys. */
+/**
+ * Nodes n1, n2, … on loopback ports, which report states that one real node cannot have: members that lag, differ or
+ * are dead, moves, and damage. They hold no keys.
+ */
 final class FakeCluster implements AutoCloseable {
     /** One node. */
     static final class Node implements AutoCloseable {
@@ -43,8 +46,6 @@ final class FakeCluster implements AutoCloseable {
             return "127.0.0.1:" + server.getPort();
         }
 
-        
-
         /** Its storage has heard of no other since it started. */
         void hearsNobody() {
             hearsNobody = true;
@@ -56,7 +57,6 @@ final class FakeCluster implements AutoCloseable {
         }
     }
 
-    
     final FakeMembership membership = new FakeMembership();
 
     /** What is free on each disk. */
@@ -128,8 +128,6 @@ final class FakeCluster implements AutoCloseable {
                 answers.onNext(withPeers(node, node.description.apply(told)).build());
                 answers.onCompleted();
             }
-
-            
         };
     }
 
@@ -151,8 +149,6 @@ final class FakeCluster implements AutoCloseable {
     Node node(int number) {
         return nodes.get(number - 1);
     }
-
-    
 
     /** The value of {@code --endpoint} that names all nodes. */
     String endpoints() {

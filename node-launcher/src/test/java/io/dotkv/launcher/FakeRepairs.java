@@ -40,7 +40,11 @@ final class FakeRepairs extends ReplicationServiceImplBase {
     @Override
     public void getPulls(GetPullsRequest request, StreamObserver<GetPullsResponse> answers) {
         GetPullsResponse.Builder pulls = GetPullsResponse.newBuilder();
-        pulls.addPeersBuilder().setNode("n9").setFailures(2).setProblem("it sends nothing").setProblemMillis(40_000);
+        pulls.addPeersBuilder()
+                .setNode("n9")
+                .setFailures(2)
+                .setProblem("it sends nothing")
+                .setProblemMillis(40_000);
         answers.onNext(pulls.build());
         answers.onCompleted();
     }

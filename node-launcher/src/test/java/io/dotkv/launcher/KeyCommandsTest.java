@@ -60,12 +60,15 @@ class KeyCommandsTest extends RealNodeTest {
     }
 
     private static String contextOf(String key) {
-        return SharedNode.stub().get(GetRequest.newBuilder().setKey(key).build()).getContext();
+        return SharedNode.stub()
+                .get(GetRequest.newBuilder().setKey(key).build())
+                .getContext();
     }
 
     @Test
     void whatWasPutIsThere() {
-        assertThat(expect(0, "put cart:42 '3 apples'").out()).containsPattern("stored +cart:42\non +n1\n.*\ncontext +\\S+\n");
+        assertThat(expect(0, "put cart:42 '3 apples'").out())
+                .containsPattern("stored +cart:42\non +n1\n.*\ncontext +\\S+\n");
         Run get = expect(0, "get cart:42");
         assertThat(get.out()).contains("3 apples", contextOf("cart:42"));
         assertThat(get.err()).isEmpty();

@@ -92,16 +92,16 @@ class LoadAndDumpTest extends RealNodeTest {
             if (index % 3 == 0) {
                 key = ("a\tb\n\"\\\u0000é😀" + index).getBytes(StandardCharsets.UTF_8);
             }
-            var _ = SharedNode.stub().put(PutRequest.newBuilder()
-                    .setRawKey(ByteString.copyFrom(key))
-                    .setRawValue(ByteString.copyFrom(value))
-                    
-                    .build());
+            var _ = SharedNode.stub()
+                    .put(PutRequest.newBuilder()
+                            .setRawKey(ByteString.copyFrom(key))
+                            .setRawValue(ByteString.copyFrom(value))
+                            .build());
         }
         Run dump = expect(0, "dump");
         assertThat(dump.out().lines()).hasSize(SharedNode.keys().size());
         expect(0, "delete --prefix= --yes");
- assertLoadedAgain(dump);
+        assertLoadedAgain(dump);
     }
 
     @Test
@@ -261,7 +261,8 @@ class LoadAndDumpTest extends RealNodeTest {
         String context = run("put k old --output=raw").out().strip();
         run("put k left --context", context);
         run("put k right --context", context);
-        String siblings = "{\"key\":\"k\",\"content\":{\"register\":{\"values\":[{\"value\":\"right\"},{\"value\":\"left\"}]}}}\n";
+        String siblings =
+                "{\"key\":\"k\",\"content\":{\"register\":{\"values\":[{\"value\":\"right\"},{\"value\":\"left\"}]}}}\n";
         assertThat(expect(0, "dump").out()).isEqualTo(siblings);
         assertThat(expect(0, "dump --siblings=newest").out()).isEqualTo("{\"key\":\"k\",\"value\":\"right\"}\n");
         Run tsv = expect(6, "dump --format=tsv");
@@ -282,8 +283,8 @@ class LoadAndDumpTest extends RealNodeTest {
         Run dump = run("dump");
         expect(0, "delete k");
 
- assertLoadedAgain(dump);
- assertLoadedAgain(dump);
+        assertLoadedAgain(dump);
+        assertLoadedAgain(dump);
     }
 
     @Test

@@ -53,8 +53,6 @@ class LockCommandTest {
 
     private Distribution program;
 
-    
-
     @BeforeEach
     void install() throws IOException {
         program = Distribution.in(folder);
@@ -86,7 +84,11 @@ class LockCommandTest {
 
     /** Runs {@code dotkv lease} at the node itself. */
     private static Run lease(String... words) {
-        return Run.of(Stream.concat(Stream.of("lease", "-t", "1m", "-e", SharedNode.endpoint().toString()), Stream.of(words)).toArray(String[]::new));
+        return Run.of(Stream.concat(
+                        Stream.of(
+                                "lease", "-t", "1m", "-e", SharedNode.endpoint().toString()),
+                        Stream.of(words))
+                .toArray(String[]::new));
     }
 
     /** Lets somebody else hold the lock; the lease. */
@@ -98,7 +100,9 @@ class LockCommandTest {
 
     /** Those with which the command has asked for the lock. */
     private List<String> leases() {
-        return node.received(LockRequest.class).stream().map(LockRequest::getLease).toList();
+        return node.received(LockRequest.class).stream()
+                .map(LockRequest::getLease)
+                .toList();
     }
 
     private static void revoke(String lease) {
@@ -136,7 +140,8 @@ class LockCommandTest {
     @Test
     void theExitCodeIsThatOfTheCommandAsAShellTellsIt() throws Exception {
         String options = "--ttl 5m -t 1m";
-        assertThat(lock(options, "sh", "-c", "exit $((DOTKV_LOCK_TOKEN > 0 ? 42 : 1))").exitCode())
+        assertThat(lock(options, "sh", "-c", "exit $((DOTKV_LOCK_TOKEN > 0 ? 42 : 1))")
+                        .exitCode())
                 .isEqualTo(42);
         assertThat(lock(options, "sh", "-c", "kill -KILL $$").exitCode()).isEqualTo(137);
         assertThat(lock(options, program.script("plain", "exit $1").toString(), "9")
@@ -148,7 +153,9 @@ class LockCommandTest {
         Run missing = lock(options, "no-such-program");
         assertThat(missing.exitCode()).isEqualTo(127);
         assertThat(missing.err()).isEqualTo("dotkv: no-such-program: command not found\n");
-        assertThat(leases()).isNotEmpty().allMatch(lease -> lease("keep-alive", lease).exitCode() == 6, "has ended");
+        assertThat(leases())
+                .isNotEmpty()
+                .allMatch(lease -> lease("keep-alive", lease).exitCode() == 6, "has ended");
     }
 
     @Test
@@ -223,7 +230,9 @@ class LockCommandTest {
         signal(wrapper, "TERM");
         assertThat(program.ended(wrapper).exitCode()).isEqualTo(3);
         assertThat(wasClean).isTrue();
-        assertThat(leases()).isNotEmpty().allMatch(lease -> lease("keep-alive", lease).exitCode() == 6, "has ended");
+        assertThat(leases())
+                .isNotEmpty()
+                .allMatch(lease -> lease("keep-alive", lease).exitCode() == 6, "has ended");
     }
 
     @Test

@@ -104,7 +104,8 @@ class ManyKeysTest extends RealNodeTest {
     @Test
     void theOptionsOfScansAndSetOperationsReachTheNode() {
         expect(0, "put 0 v a v b v c v");
-        assertThat(expect(0, "scan --from a --to c --reverse --keys-only").out()).isEqualTo("b\na\n");
+        assertThat(expect(0, "scan --from a --to c --reverse --keys-only").out())
+                .isEqualTo("b\na\n");
 
         expect(0, "update s remove-wins-set add a b", "\u0001");
         expect(0, "update t remove-wins-set add b");

@@ -26,12 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 @ExtendWith(SharedNode.class)
 class ProcessArgumentsTest {
-    
 
     @TempDir
     private Path folder;
-
-    
 
     @ParameterizedTest
     @ValueSource(strings = {"LC_ALL=C", "LC_ALL=C.UTF-8"})

@@ -22,8 +22,6 @@ class RepairCommandsTest extends FakeClusterTest {
             nodes { node: 'n3' contact: NOT_REACHED missing_events: 1203 missing_partitions: 12 }
             """;
 
-    
-
     private void converges(String... answers) throws Exception {
         for (String answer : answers) {
             cluster.node(1).replication.convergences.addLast(TextFormat.parse(answer, ConvergeResponse.class));

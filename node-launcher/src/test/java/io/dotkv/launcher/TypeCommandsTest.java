@@ -33,9 +33,9 @@ class TypeCommandsTest extends RealNodeTest {
                     """)
     void whatIsWrittenIsWhatIsSent(String words, String json) throws Exception {
         String id = UUID.randomUUID().toString();
- int dashes = words.indexOf("-- ");
-        String command = "update k " + (dashes < 0 ? words : words.substring(0, dashes)) + " " + at + " --request-id=" + id + " "
-                + (dashes < 0 ? "" : words.substring(dashes));
+        int dashes = words.indexOf("-- ");
+        String command = "update k " + (dashes < 0 ? words : words.substring(0, dashes)) + " " + at + " --request-id="
+                + id + " " + (dashes < 0 ? "" : words.substring(dashes));
         Run run = Run.of(command.strip().split(" +"));
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out()).contains("updated", "k", "n1");
@@ -77,7 +77,7 @@ class TypeCommandsTest extends RealNodeTest {
     @Test
     void aReadShowsEachValueWithItsTypeAndFields() {
         expect(0, "update cart set add apples pears");
- expect(0, "update cart counter add 7 --field visits");
+        expect(0, "update cart counter add 7 --field visits");
         assertThat(expect(0, "read cart").out())
                 .containsPattern("set +apples")
                 .containsPattern("set +pears")

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replays the corpora, and under the tag soak fuzzes for seconds. With dotkv.fuzz.seconds, which make fuzz sets, it fuzzes each target. */
+/**
+ * Replays the corpora, and under the tag soak fuzzes for seconds. With dotkv.fuzz.seconds, which make fuzz sets, it
+ * fuzzes each target.
+ */
 @Tag("integration")
 class FuzzTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -70,6 +73,7 @@ class FuzzTest {
     }
 
     @Test
+    @Tag("soak")
     void aPlantedDefectIsFound(@TempDir Path folder) throws Exception {
         Fuzzer.Report report = Fuzzer.run(Fuzzer.PLANTED, folder, MINUTE, "-seed=1");
 

@@ -93,8 +93,14 @@ public final class SharedNode implements BeforeEachCallback {
             try {
                 Path data = Files.createTempDirectory("dotkv-node");
                 NodeCommand command = new NodeCommand();
-                new CommandLine(command).setCaseInsensitiveEnumValuesAllowed(true)
-                        .parseArgs("--name=n1", "--listen=127.0.0.1:0", "--engine=memory", "--partitions=16", "--data=" + data);
+                new CommandLine(command)
+                        .setCaseInsensitiveEnumValuesAllowed(true)
+                        .parseArgs(
+                                "--name=n1",
+                                "--listen=127.0.0.1:0",
+                                "--engine=memory",
+                                "--partitions=16",
+                                "--data=" + data);
                 NodeSettings settings = command.settings();
                 DataFolder.prepare(settings);
                 // The log of this process stays as it is.
