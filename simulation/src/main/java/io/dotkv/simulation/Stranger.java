@@ -14,10 +14,10 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.simulation.history.DepartedNodes;
 import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.machine.NodeProcess;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedDisk;
-import io.dotkv.simulation.machine.SimulatedNetwork;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.machine.SimulationContext;
 import io.dotkv.storage.api.Requests;
@@ -123,7 +123,7 @@ final class Stranger implements SimulationContext {
     }
 
     @Override
-    public SimulatedNetwork network() {
+    public NodeNetwork network() {
         return world.network();
     }
 

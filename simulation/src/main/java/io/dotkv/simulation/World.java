@@ -23,10 +23,10 @@ import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.machine.NodeProcess;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedDisk;
-import io.dotkv.simulation.machine.SimulatedNetwork;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.machine.SimulationContext;
 import io.dotkv.storage.api.Requests;
@@ -49,7 +49,7 @@ public final class World implements SimulationContext {
     private final RunProfile shape;
     private final FaultHooks fittings;
     private final Trace trace;
-    private final SimulatedNetwork network;
+    private final NodeNetwork network;
     private final History history;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
@@ -67,7 +67,7 @@ public final class World implements SimulationContext {
         this.shape = shape;
         this.fittings = options.fittings();
         this.trace = new Trace(time, options.trace());
-        this.network = new SimulatedNetwork(time, random.fork(), trace, shape.weather());
+        this.network = new NodeNetwork(time, random.fork(), trace, shape.weather());
         this.history = new History(shape.partitions(), shape.losses());
         this.invariants = new InvariantMonitor(history, shape, trace);
         for (int number = 1; number <= shape.nodes() + shape.members().lateNodes(); number++) {
@@ -123,7 +123,7 @@ public final class World implements SimulationContext {
     }
 
     @Override
-    public SimulatedNetwork network() {
+    public NodeNetwork network() {
         return network;
     }
 
@@ -182,9 +182,8 @@ public final class World implements SimulationContext {
     void calmDown() {
         faulty = false;
         trace.event("", "faults end");
-        network.become(network.weather().calm());
+        network.calm();
         for (SimulatedNode node : nodes) {
-            nodes.forEach(other -> network.mend(node.host(), other.host()));
             node.disk().become(SimulatedDisk.Trouble.NONE);
             node.disk().slowDown(0);
             node.disk().killAtWrite(0);

@@ -8,7 +8,7 @@
  * faults.
  *
  * <p>Inside, in the order in which a run meets them: {@code RunProfile} is drawn, a {@code World} is made of
- * {@code SimulatedNode}s on a {@code SimulatedNetwork}, each with a {@code SimulatedDisk} and a {@code SimulatedClock};
+ * {@code SimulatedNode}s on a {@code NodeNetwork}, each with a {@code SimulatedDisk} and a {@code SimulatedClock};
  * {@code SimulatedClient}s work and a {@code Nemesis} disturbs; a {@code History} is kept, every {@code Invariant} is
  * told, and in the end a {@code FinalState} is looked at.
  */

@@ -177,9 +177,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** All ways are open again. What was sent over a connection while its way was cut arrives now. */
     public void heal() {
-        for (SimulatedNode one : world.nodes()) {
-            world.nodes().forEach(other -> world.network().mend(one.host(), other.host()));
-        }
+        world.network().mendAll();
     }
 
     /** Lets so much time pass. */

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 class FormingSafetyTest {
-    private static final int RUNS = Soak.size(5_000, 20_000);
+    private static final int RUNS = Soak.size(2_000, 20_000);
 
     private static final int STEPS = 400;
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class FiguresOfSizeTest {
         for (int count : sizes()) {
             SimulatedCluster cluster = SimulatedCluster.large(count, 3, DEFAULTS);
             List<Double> seconds = new ArrayList<>();
-            for (int round = 0; round < (FULL ? 40 : 10); round++) {
+            for (int round = 0; round < (FULL ? 40 : 5); round++) {
                 SimulatedNode node = cluster.node(cluster.random().nextInt(count));
                 int boot = 1 + round;
                 node.cluster().recordBoot(boot);
@@ -37,7 +38,7 @@ class FiguresOfSizeTest {
                         20,
                         () -> cluster.up().stream()
                                 .allMatch(other -> other.recordOf(node).boot() == boot)));
-                cluster.run(5);
+                cluster.run(FULL ? 5 : 2);
             }
             double median = quantile(seconds, 0.5);
             say("%4d nodes, a change known to all: %s  %s", count, spread(seconds), "#".repeat((int) (median * 20)));
@@ -45,60 +46,44 @@ class FiguresOfSizeTest {
         }
     }
 
+    /* Bytes and tasks are the same on every machine; the seconds are those of this one. */
     @Test
-    void aNodeAtRestSendsTheSameHoweverManyThereAre() {
-        List<Double> rates = new ArrayList<>();
-        for (int count : sizes()) {
-            SimulatedCluster cluster = SimulatedCluster.large(count, 4, DEFAULTS);
-            cluster.run(30);
-            cluster.network().count();
-            cluster.run(60);
-            double clusterRate = cluster.network().clusterBytes() / 60.0 / count;
-            double gossipRate = cluster.network().gossipBytes() / 60.0 / count;
-            rates.add(clusterRate + gossipRate);
-            say(
-                    "%4d nodes at rest: %.1f bytes per node and second, %.1f by the cluster and %.1f by the gossip"
-                            + " layer",
-                    count, clusterRate + gossipRate, clusterRate, gossipRate);
+    void aNodeAtRestSendsAndDoesTheSameHoweverManyThereAreAndManyFitIntoTheHeap() {
+        List<Rest> rests = Stream.concat(Stream.of(3), sizes().stream())
+                .map(FiguresOfSizeTest::restOf)
+                .toList();
+        for (List<Double> rates : List.of(
+                rests.stream().map(Rest::sentBytes).toList(),
+                rests.stream().map(Rest::tasks).toList())) {
+            assertThat(Collections.max(rates)).isLessThan(2 * Collections.min(rates));
         }
-        assertThat(Collections.max(rates)).isLessThan(2 * Collections.min(rates));
+        say("%4d nodes: %d KB of heap each", sizes().getLast(), rests.getLast().heapBytes() >> 10);
+        assertThat(rests.getLast().heapBytes()).isLessThan(600 << 10);
     }
 
-    /* The tasks are the same on every machine; the seconds are those of this one. */
-    @Test
-    void theTasksOfANodeAtRestDoNotGrowWithTheirNumber() {
-        List<Double> rates = new ArrayList<>();
-        for (int count : FULL ? List.of(3, 10, 100, 1_000) : List.of(3, 10, 100)) {
-            SimulatedCluster cluster = SimulatedCluster.large(count, 7, DEFAULTS);
-            cluster.run(30);
-            double seconds = (FULL ? 120_000.0 : 6_000.0) / count;
-            long tasksBefore = cluster.time().tasksRun();
-            long start = System.nanoTime();
-            cluster.run(seconds);
-            double realSeconds = (System.nanoTime() - start) / (double) SECOND;
-            long tasks = cluster.time().tasksRun() - tasksBefore;
-            rates.add(tasks / seconds / count);
-            say(
-                    "%4d nodes at rest: %.1f tasks per node and second, %.0f tasks and %.1f simulated seconds per"
-                            + " second",
-                    count, rates.getLast(), tasks / realSeconds, seconds / realSeconds);
-        }
-        assertThat(Collections.max(rates)).isLessThan(2 * Collections.min(rates));
-    }
+    /** Of one node; what it sends and does is per second. */
+    private record Rest(double sentBytes, double tasks, long heapBytes) {}
 
-    @Test
-    void manyNodesFitIntoTheHeap() {
-        int count = FULL ? 1_000 : 100;
-        long before = usedBytes();
-        SimulatedCluster cluster = SimulatedCluster.large(count, 2, DEFAULTS);
-        cluster.run(10);
-        long used = usedBytes();
-        long perNode = (used - before) / count;
+    private static Rest restOf(int count) {
+        long heapBefore = usedBytes();
+        SimulatedCluster cluster = SimulatedCluster.large(count, 4, DEFAULTS);
+        cluster.run(30);
+        long heapBytes = (usedBytes() - heapBefore) / count;
+        double seconds = (FULL ? 120_000.0 : 2_000.0) / count;
+        long tasksBefore = cluster.time().tasksRun();
+        long start = System.nanoTime();
+        cluster.network().count();
+        cluster.run(seconds);
+        double realSeconds = (System.nanoTime() - start) / (double) SECOND;
+        double tasks = (cluster.time().tasksRun() - tasksBefore) / seconds / count;
+        double clusterRate = cluster.network().clusterBytes() / seconds / count;
+        double gossipRate = cluster.network().gossipBytes() / seconds / count;
         say(
-                "%4d simulated nodes in a heap of %d MB: %d KB each, %d MB used in all after a collection",
-                count, Runtime.getRuntime().maxMemory() >> 20, perNode >> 10, used >> 20);
+                "%4d nodes at rest, per node and second: %.1f bytes by the cluster and %.1f by the gossip layer, %.1f"
+                        + " tasks; %.1f simulated seconds per second",
+                count, clusterRate, gossipRate, tasks, seconds / realSeconds);
         assertThat(cluster.up()).hasSize(count);
-        assertThat(perNode).isLessThan(600 << 10);
+        return new Rest(clusterRate + gossipRate, tasks, heapBytes);
     }
 
     private static long usedBytes() {

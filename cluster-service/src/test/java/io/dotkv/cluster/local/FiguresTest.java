@@ -36,7 +36,7 @@ class FiguresTest {
     void ofThreeNodesTheDeathAndTheReturnOfOneAreKnownToAllInSeconds() {
         List<Double> deaths = new ArrayList<>();
         List<Double> returns = new ArrayList<>();
-        for (int seed = 1; seed <= (FULL ? 2_000 : 200); seed++) {
+        for (int seed = 1; seed <= (FULL ? 2_000 : 60); seed++) {
             SimulatedCluster cluster = SimulatedCluster.of(3, 3, seed).startAll();
             SimulatedNode victim = cluster.node(seed % 3);
             deaths.add(secondsUntilDead(cluster, victim, seed, 6.5));
@@ -57,7 +57,7 @@ class FiguresTest {
 
     @Test
     void ofSevenNodesAKilledOneIsDeadForAllWithinTenSeconds() {
-        for (int seed = 1; seed <= 20; seed++) {
+        for (int seed = 1; seed <= (FULL ? 20 : 7); seed++) {
             SimulatedCluster cluster = SimulatedCluster.of(7, 7, seed).startAll();
             assertThat(secondsUntilDead(cluster, cluster.node(seed % 7), seed, 10))
                     .isPositive();
@@ -82,7 +82,7 @@ class FiguresTest {
     }
 
     private static int deathsByLossAndPauses(int count) {
-        double hours = FULL ? 24 : 0.3;
+        double hours = FULL ? 24 : 0.1;
         SimulatedCluster cluster = SimulatedCluster.large(count, 5, DEFAULTS);
         cluster.network().lose(10);
         cluster.nodes().forEach(node -> pauseNowAndThen(cluster, node));

@@ -11,6 +11,7 @@ import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembershipTest {
     @Test
     void aSecondNodeOfATakenNameStopsWithASentenceAndTheFirstGoesOn() {
-        Seeds.run(50, random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             assertStops(cluster, secondOf("b", cluster, "a"), "the name b is taken", "b.test:3000");
         });
@@ -33,7 +34,7 @@ class MembershipTest {
 
     @Test
     void aProcessOnACopyOfANodesDataStopsWithASentenceAndTheNodeGoesOnUnharmed() {
-        Seeds.run(50, random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             assertStops(cluster, copyOf(cluster.node(1), cluster, "b"), "copies of one data folder");
         });
@@ -71,7 +72,7 @@ class MembershipTest {
 
     @Test
     void aCopyThatIsStartedWhileTheOriginalDoesNotAnswerForAMomentIsTheOneThatStops() {
-        Seeds.run(50, random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode first = cluster.node(1);
             SimulatedNode copy = copyOf(first, cluster, "a", "c");
@@ -90,7 +91,7 @@ class MembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void ofTwoProcessesOfOneNameThatCouldNotMeetOneStopsWhenTheNetworkHeals(boolean isCopy) {
-        Seeds.run(20, random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode first = cluster.node(1);
             cluster.network().divide(Set.of(first));
@@ -98,6 +99,7 @@ class MembershipTest {
                 cluster.until("b is dead", 8, () -> cluster.node(0).healthOf(first) == Health.DEAD);
             }
             SimulatedNode second = isCopy ? copyOf(first, cluster, "a", "c") : secondOf("b", cluster, "a", "c");
+            cluster.network().divide(Set.of(first));
             second.start();
             cluster.until(
                     "b is back elsewhere",
@@ -130,7 +132,7 @@ class MembershipTest {
 
     @Test
     void aNodeThatLostItsDiskIsBackUnderItsNameInTheSameCluster() {
-        Seeds.run(50, random -> {
+        Seeds.run(Soak.size(15, 50), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             SimulatedCluster cluster = formed(3, seed);
             SimulatedNode victim = cluster.node((int) (seed % 3));
@@ -204,7 +206,7 @@ class MembershipTest {
 
     @Test
     void theHalvesOfAHealedNetworkFindEachOtherByThemselves() {
-        Seeds.run(20, random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             long seed = random.nextInt(Integer.MAX_VALUE);
             SimulatedCluster cluster = formed(5, seed);
             cluster.network().divide(Set.copyOf(cluster.nodes().subList(0, 2)));
@@ -253,11 +255,11 @@ class MembershipTest {
         cluster.run(1);
         assertThat(cluster.clusterIds()).hasSize(2);
         CompletionStage<ClusterPeer.Knowledge> refused = cluster.network()
-                .cluster(strayed)
+                .cluster(strayed.process())
                 .at(NodeIdentity.UNKNOWN, "one.test:3000", SECOND)
                 .exchange(new ClusterPeer.Knowledge(strayed.recordOf(strayed), List.of(), strayed.formation(), 1));
         CompletionStage<ClusterPeer.ProbeAnswer> refusedProbe = cluster.network()
-                .cluster(strayed)
+                .cluster(strayed.process())
                 .at(NodeIdentity.UNKNOWN, "one.test:3000", SECOND)
                 .probe(new ClusterPeer.Probe(
                         strayed.recordOf(strayed),
@@ -320,7 +322,7 @@ class MembershipTest {
 
     @Test
     void anAddressMovesToAnotherNodeAndItsFormerOwnerComesBackElsewhere() {
-        Seeds.run(20, random -> {
+        Seeds.run(Soak.size(8, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode b = cluster.node(1);
             b.crash();
@@ -339,11 +341,29 @@ class MembershipTest {
     }
 
     @Test
-    void aNodeThatComesBackAtAnotherAddressBeforeItWasMissedIsFoundThere() {
-        Seeds.run(20, random -> {
+    void aNodeWhoseFormerAddressIsSilentIsFoundAtTheNewOneWhenItWasDeclaredDead() {
+        Seeds.run(Soak.size(5, 20), random -> {
             SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
             SimulatedNode b = cluster.node(1);
             b.crash();
+            b.moveTo("b2.test:3000");
+            b.start();
+            cluster.until(
+                    "b is found",
+                    15,
+                    () -> cluster.node(0).recordOf(b).clusterAddress().equals("b2.test:3000"));
+            assertThat(cluster.falselyDead()).contains("b@1");
+            cluster.untilFormed(15);
+        });
+    }
+
+    @Test
+    void aNodeThatComesBackUnderAnotherAddressOfItsHostBeforeItWasMissedIsFoundThere() {
+        Seeds.run(Soak.size(8, 20), random -> {
+            SimulatedCluster cluster = formed(3, random.nextInt(Integer.MAX_VALUE));
+            SimulatedNode b = cluster.node(1);
+            b.crash();
+            cluster.network().alias("b2.test:3000", b);
             b.moveTo("b2.test:3000");
             b.start();
             cluster.until(

@@ -34,7 +34,7 @@ public final class SimulatedCluster {
     private final long seed;
     private final SimulatedTime time;
     private final RandomSource random;
-    private final SimulatedNetwork network;
+    private final ClusterTraffic network;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<String, SimulatedNode> byName = new HashMap<>();
     private final Map<String, String> clusterIds = new TreeMap<>();
@@ -49,7 +49,7 @@ public final class SimulatedCluster {
         this.seed = seed;
         this.time = new SimulatedTime(seed);
         this.random = new SeededRandom(seed);
-        this.network = new SimulatedNetwork(time, random.fork());
+        this.network = new ClusterTraffic(random.fork());
     }
 
     /** So many nodes "a", "b", …, each with all as seeds, expecting so many; not started. */
@@ -160,7 +160,7 @@ public final class SimulatedCluster {
         return random;
     }
 
-    public SimulatedNetwork network() {
+    public ClusterTraffic network() {
         return network;
     }
 

@@ -18,7 +18,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.simulated.Host;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ public final class SimulatedNode {
     private final List<String> seeds;
     private final int expect;
     private final SimulatedTime time;
-    private final SimulatedNetwork network;
+    private final ClusterTraffic network;
     private final RandomSource random;
     private final Consumer<SimulatedNode> onChange;
     private final MemberFormat format;
@@ -73,6 +73,10 @@ public final class SimulatedNode {
 
     public NodeId id() {
         return id;
+    }
+
+    Host host() {
+        return network.hostAt(address);
     }
 
     String address() {
@@ -175,12 +179,12 @@ public final class SimulatedNode {
     }
 
     public void start() {
-        StallingProcess process = new StallingProcess(time);
-        network.listen(address, this);
+        StallingProcess process = new StallingProcess(this, time);
+        network.listen(process);
         try {
             LocalGossip gossip = new LocalGossip(
                     GossipSettings.defaults(id.name()),
-                    new GossipPorts(network.gossip(this), generations, time, process, random.fork()));
+                    new GossipPorts(network.gossip(process), generations, time, process, random.fork()));
             Addresses addresses =
                     new Addresses(Optional.empty(), Optional.of(address), Optional.of(address), Optional.empty());
             LocalCluster cluster = new LocalCluster(
@@ -203,7 +207,7 @@ public final class SimulatedNode {
         }
     }
 
-    private ClusterPorts ports(LocalGossip gossip, Scheduler process) {
+    private ClusterPorts ports(LocalGossip gossip, StallingProcess process) {
         RandomSource secrets = random.fork();
         IntFunction<byte[]> secureBytes = count -> {
             byte[] bytes = new byte[count];
@@ -212,7 +216,8 @@ public final class SimulatedNode {
             }
             return bytes;
         };
-        return new ClusterPorts(disk, gossip, network.cluster(this), format, time, process, random.fork(), secureBytes);
+        return new ClusterPorts(
+                disk, gossip, network.cluster(process), format, time, process, random.fork(), secureBytes);
     }
 
     private void stopped(String sentence) {

@@ -1,6 +1,8 @@
 package io.dotkv.cluster.local;
 
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.simulated.Host;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -10,16 +12,45 @@ import java.util.Queue;
  * waits. When it wakes, its timers run before the messages that arrived, which is the harshest order for a failure
  * detector: every time-out is seen before the answer that came in time.
  */
-final class StallingProcess implements Scheduler {
+final class StallingProcess implements Scheduler, SimulatedNetwork.Endpoint {
+    private final SimulatedNode node;
+    private final Host host;
     private final SimulatedTime time;
     private final SimulatedTime.SimulatedProcess process;
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final Queue<Runnable> messages = new ArrayDeque<>();
     private long stalledUntilNanos;
+    private boolean isAlive = true;
 
-    StallingProcess(SimulatedTime time) {
+    StallingProcess(SimulatedNode node, SimulatedTime time) {
+        this.node = node;
+        this.host = node.host();
         this.time = time;
         this.process = time.process();
+    }
+
+    SimulatedNode node() {
+        return node;
+    }
+
+    @Override
+    public Host host() {
+        return host;
+    }
+
+    @Override
+    public Scheduler scheduler() {
+        return this;
+    }
+
+    @Override
+    public boolean isAlive() {
+        return isAlive;
+    }
+
+    @Override
+    public void in(long nanos, Runnable task) {
+        process.schedule(() -> runOrWait(task, messages), nanos);
     }
 
     void stall(long nanos) {
@@ -41,6 +72,7 @@ final class StallingProcess implements Scheduler {
     }
 
     void kill() {
+        isAlive = false;
         process.kill();
         timers.clear();
         messages.clear();
@@ -48,7 +80,7 @@ final class StallingProcess implements Scheduler {
 
     @Override
     public void execute(Runnable task) {
-        process.execute(() -> runOrWait(task, messages));
+        in(0, task);
     }
 
     @Override

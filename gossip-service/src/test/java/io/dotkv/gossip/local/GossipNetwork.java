@@ -11,8 +11,12 @@ import io.dotkv.gossip.api.rumour.Rumour;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.simulated.Host;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.kernel.testkit.LossyLinks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,22 +26,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Many nodes' gossip layers on virtual time, over a network that delays, reorders and loses and can cut nodes off. */
+/** The gossip layers of many nodes on a {@link SimulatedNetwork}. */
 public final class GossipNetwork {
     public static final long SECOND = 1_000_000_000L;
-    private static final long MILLI = 1_000_000;
+    private static final int SPREAD_MILLIS = 10;
 
     private final SimulatedTime time;
     private final RandomSource random;
     private final Map<String, LocalGossip> nodes = new TreeMap<>();
     private final List<Peer> peers = new ArrayList<>();
-    private final Set<String> cutOff = new HashSet<>();
+    private final Map<String, Host> hosts = new TreeMap<>();
+    private final SimulatedNetwork<Node> network;
     private final Wire wire;
-    private int lossPercent;
+
+    private record Node(Host host, Scheduler scheduler) implements SimulatedNetwork.Endpoint {}
 
     /** Hears of every message that a node sends, lost ones too. */
     public interface Wire {
@@ -49,6 +54,7 @@ public final class GossipNetwork {
     public GossipNetwork(long seed, Wire wire) {
         this.time = new SimulatedTime(seed);
         this.random = new SeededRandom(seed);
+        this.network = new SimulatedNetwork<>(random, new LossyLinks(SPREAD_MILLIS, 0), (_, _) -> {});
         this.wire = wire;
     }
 
@@ -83,40 +89,31 @@ public final class GossipNetwork {
     }
 
     LocalGossip start(String name, GenerationStore generations, Clock clock) throws IOException {
-        GossipTransport transport =
-                (peer, exchange, timeoutNanos) -> carry(name, peer.address(), exchange, timeoutNanos);
+        Node process = new Node(hosts.computeIfAbsent(name, network::addHost), time.process());
+        network.listen(process);
+        GossipTransport transport = (peer, exchange, timeoutNanos) -> {
+            wire.asked(name, exchange, time.monotonicNanos());
+            return network.request(
+                    process,
+                    peer.address() + ":3000",
+                    "gossip",
+                    timeoutNanos,
+                    false,
+                    there -> answer(there.host.name(), exchange));
+        };
         LocalGossip node = new LocalGossip(
                 GossipSettings.defaults(name),
-                new GossipPorts(transport, generations, clock, time.process(), random.fork()));
+                new GossipPorts(transport, generations, clock, process.scheduler, random.fork()));
         nodes.put(name, node);
         node.start();
         return node;
     }
 
-    private CompletionStage<GossipExchangeAnswer> carry(
-            String from, String to, GossipExchange exchange, long timeoutNanos) {
-        CompletableFuture<GossipExchangeAnswer> result = new CompletableFuture<>();
-        time.schedule(() -> result.completeExceptionally(new IOException("no answer in time")), timeoutNanos);
-        wire.asked(from, exchange, time.monotonicNanos());
-        deliver(
-                from,
-                to,
-                () -> node(to).exchange(exchange).whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        wire.answered(to, answer);
-                        deliver(to, from, () -> result.complete(answer));
-                    }
-                }));
-        return result;
-    }
-
-    private void deliver(String from, String to, Runnable arrival) {
-        if (random.nextInt(100) >= lossPercent
-                && nodes.containsKey(to)
-                && !cutOff.contains(from)
-                && !cutOff.contains(to)) {
-            time.schedule(arrival, MILLI + random.nextInt((int) (10 * MILLI)));
-        }
+    private CompletionStage<GossipExchangeAnswer> answer(String name, GossipExchange exchange) {
+        return node(name).exchange(exchange).thenApply(answer -> {
+            wire.answered(name, answer);
+            return answer;
+        });
     }
 
     /** A call that is refused fails the test as time goes on. */
@@ -149,15 +146,19 @@ public final class GossipNetwork {
     }
 
     public void lose(int percent) {
-        lossPercent = percent;
+        network.use(new LossyLinks(SPREAD_MILLIS, percent));
     }
 
     void cutOff(String name) {
-        cutOff.add(name);
+        Host away = Objects.requireNonNull(hosts.get(name));
+        for (Host other : hosts.values()) {
+            network.cut(away, other);
+            network.cut(other, away);
+        }
     }
 
     void heal() {
-        cutOff.clear();
+        network.mendAll();
     }
 
     /** The names of the nodes that have heard of anything in the topic; filled as time goes. */

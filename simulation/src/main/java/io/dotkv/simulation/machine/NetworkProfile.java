@@ -1,6 +1,7 @@
 package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 
 /**
  * The delays and losses of the network.
@@ -15,7 +16,8 @@ import io.dotkv.kernel.ports.RandomSource;
  * @param resetPpm of a million calls over a stream, so many find it broken before they are sent
  */
 public record NetworkProfile(
-        long baseNanos, long spreadNanos, int spikePpm, long spikeNanos, int lossPpm, int twicePpm, int resetPpm) {
+        long baseNanos, long spreadNanos, int spikePpm, long spikeNanos, int lossPpm, int twicePpm, int resetPpm)
+        implements SimulatedNetwork.Links {
     private static final int MILLION = 1_000_000;
     private static final long RESEND_NANOS = 200_000_000;
 
@@ -24,7 +26,8 @@ public record NetworkProfile(
         return new NetworkProfile(baseNanos, spreadNanos, 0, 0, 0, 0, 0);
     }
 
-    long delayNanos(RandomSource random) {
+    @Override
+    public long delayNanos(RandomSource random) {
         long delay = baseNanos + upTo(random, spreadNanos);
         return chance(random, spikePpm) ? delay + upTo(random, spikeNanos) : delay;
     }
@@ -38,11 +41,13 @@ public record NetworkProfile(
         return delay;
     }
 
-    boolean loses(RandomSource random) {
+    @Override
+    public boolean loses(RandomSource random) {
         return chance(random, lossPpm);
     }
 
-    boolean doubles(RandomSource random) {
+    @Override
+    public boolean doubles(RandomSource random) {
         return chance(random, twicePpm);
     }
 

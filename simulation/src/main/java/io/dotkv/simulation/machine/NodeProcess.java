@@ -6,6 +6,8 @@ import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.simulated.Host;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.ReplicationAdmin;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One process on a host, from its start to its end. Messages to it reach no later process, and it sends nothing after
  * its end.
  */
-public final class NodeProcess {
+public final class NodeProcess implements SimulatedNetwork.Endpoint {
     private final Host host;
     private final SimulatedProcess process;
     private final SimulatedClock clock;
@@ -54,6 +56,7 @@ public final class NodeProcess {
         this.scheduler = scheduler;
     }
 
+    @Override
     public Host host() {
         return host;
     }
@@ -63,11 +66,13 @@ public final class NodeProcess {
     }
 
     /** Runs tasks of this process, after delays by its own clock. */
-    Scheduler scheduler() {
+    @Override
+    public Scheduler scheduler() {
         return scheduler;
     }
 
     /** Runs a task of this process after so many true nanoseconds. */
+    @Override
     public void in(long nanos, Runnable task) {
         process.schedule(task, nanos);
     }
@@ -83,7 +88,8 @@ public final class NodeProcess {
         return pausedUntilNanos > 0 && clock.monotonicNanos() - pausedUntilNanos < nanos;
     }
 
-    boolean isAlive() {
+    @Override
+    public boolean isAlive() {
         return alive;
     }
 
@@ -101,10 +107,5 @@ public final class NodeProcess {
             throw new IllegalStateException(host + " offers nothing");
         }
         return services;
-    }
-
-    /** Whether somebody can call. */
-    boolean isServing() {
-        return alive && services != null;
     }
 }

@@ -25,11 +25,11 @@ import java.util.concurrent.CompletionStage;
 final class PeerTransports implements GossipTransport, ClusterTransport, PullPrompt {
     private static final long PROMPT_NANOS = 2 * SimulationContext.SECOND;
 
-    private final SimulatedNetwork network;
+    private final NodeNetwork network;
     private final NodeProcess from;
     private final FaultHooks hooks;
 
-    PeerTransports(SimulatedNetwork network, NodeProcess from, FaultHooks hooks) {
+    PeerTransports(NodeNetwork network, NodeProcess from, FaultHooks hooks) {
         this.hooks = hooks;
         this.network = network;
         this.from = from;
@@ -94,7 +94,7 @@ final class PeerTransports implements GossipTransport, ClusterTransport, PullPro
             this.timeoutNanos = timeoutNanos;
         }
 
-        private <T> CompletionStage<T> call(String what, SimulatedNetwork.Handler<T> handler) {
+        private <T> CompletionStage<T> call(String what, NodeNetwork.Handler<T> handler) {
             return network.call(from, address, what, timeoutNanos, true, there -> {
                 NodeIdentity found = there.identities().cluster().get();
                 boolean isMeant = meant.node().isEmpty() ? found.is(meant) : !found.contradicts(meant);

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.kernel.simulated.Host;
 import io.dotkv.storage.api.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ final class ReconnectingLine {
     private static final long FIRST_BACKOFF_NANOS = 50_000_000;
     private static final long LAST_BACKOFF_NANOS = 1_000_000_000;
 
-    private final SimulatedNetwork network;
+    private final NodeNetwork network;
     private final NodeProcess client;
     private final NodeIdentity meant;
     private final String address;
@@ -21,7 +22,7 @@ final class ReconnectingLine {
     private boolean closed;
 
     /** Begins to connect. */
-    ReconnectingLine(SimulatedNetwork network, NodeProcess client, NodeIdentity meant, String address) {
+    ReconnectingLine(NodeNetwork network, NodeProcess client, NodeIdentity meant, String address) {
         this.network = network;
         this.client = client;
         this.meant = meant;
@@ -30,9 +31,8 @@ final class ReconnectingLine {
     }
 
     private void connect() {
-        Host host = network.hostAt(address);
-        NodeProcess there = host.running();
-        if (closed || there == null || !there.isServing() || !isOpen(host)) {
+        NodeProcess there = network.listenerAt(address);
+        if (closed || there == null || !isOpen(there.host())) {
             connectLater();
             return;
         }
@@ -40,11 +40,11 @@ final class ReconnectingLine {
         client.in(handshakeNanos, () -> {
             if (!closed
                     && there.isAlive()
-                    && isOpen(host)
+                    && isOpen(there.host())
                     && there.services().identities().storage().get().is(meant)) {
                 backoffNanos = FIRST_BACKOFF_NANOS;
                 connection = new SimulatedConnection(network, client, there, this::lost);
-                network.trace().event(client.host().name(), "connected to " + host);
+                network.trace().event(client.host().name(), "connected to " + there.host());
             } else {
                 connectLater();
             }

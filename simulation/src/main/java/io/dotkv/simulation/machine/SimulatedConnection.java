@@ -1,5 +1,6 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.kernel.simulated.Host;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class SimulatedConnection {
     private static final long RETRY_NANOS = 200_000_000;
     private static final long KEEP_ALIVE_NANOS = 15_000_000_000L;
 
-    private final SimulatedNetwork network;
+    private final NodeNetwork network;
     private final NodeProcess client;
     private final NodeProcess server;
     private final Runnable onBroken;
@@ -29,7 +30,7 @@ final class SimulatedConnection {
     private boolean broken;
 
     /** @param onBroken is told at the client, once */
-    SimulatedConnection(SimulatedNetwork network, NodeProcess client, NodeProcess server, Runnable onBroken) {
+    SimulatedConnection(NodeNetwork network, NodeProcess client, NodeProcess server, Runnable onBroken) {
         this.network = network;
         this.client = client;
         this.server = server;

@@ -7,6 +7,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.simulated.Host;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.local.LocalReplication;
@@ -208,7 +209,7 @@ public final class SimulatedNode {
             MountedDisk mounted = disk.mount(endpoint, () -> end("died at a write"));
             NodeLife begun = new NodeLife(this, context, endpoint, mounted, failure -> failed(endpoint, failure));
             life = begun;
-            host.run(endpoint);
+            context.network().listen(endpoint);
             context.trace().event(id.name(), "starts");
             begun.begin();
         } catch (IOException | EngineException e) {
@@ -253,7 +254,6 @@ public final class SimulatedNode {
         context.trace().event(id.name(), how);
         life = null;
         stopping = false;
-        host.run(null);
         ending.endpoint().die();
         context.network().ended(ending.endpoint());
         context.restartLater(this);

@@ -31,7 +31,7 @@ final class SimulatedStorage implements Storage {
     private final ReconnectingLine line;
 
     /** Begins to connect. */
-    SimulatedStorage(SimulatedNetwork network, NodeProcess client, NodeIdentity meant, String address) {
+    SimulatedStorage(NodeNetwork network, NodeProcess client, NodeIdentity meant, String address) {
         this.client = client;
         this.line = new ReconnectingLine(network, client, meant, address);
     }

@@ -25,7 +25,7 @@ public interface SimulationContext {
 
     SimulatedTime time();
 
-    SimulatedNetwork network();
+    NodeNetwork network();
 
     Trace trace();
 

@@ -1,6 +1,7 @@
 package io.dotkv.simulation.register;
 
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 
 /**
  * How often what goes wrong in one run, drawn from its seed: many runs have only some of the faults, so that one does
@@ -23,7 +24,8 @@ record Rates(
         int crashes,
         int lostDisks,
         int oldCopies,
-        int acceptorChanges) {
+        int acceptorChanges)
+        implements SimulatedNetwork.Links {
     static Rates draw(RandomSource random) {
         return new Rates(
                 random.nextInt(4) * 80,
@@ -34,6 +36,25 @@ record Rates(
                 random.nextInt(3) == 0 ? 300 : 0,
                 random.nextInt(2) * 700,
                 random.nextInt(3) * 450);
+    }
+
+    static boolean happens(RandomSource random, int perThousand) {
+        return perThousand > 0 && random.nextInt(1_000) < perThousand;
+    }
+
+    @Override
+    public long delayNanos(RandomSource random) {
+        return (1_000 + random.nextInt(mostDelayMillis * 1_000)) * 1_000L;
+    }
+
+    @Override
+    public boolean loses(RandomSource random) {
+        return happens(random, loss);
+    }
+
+    @Override
+    public boolean doubles(RandomSource random) {
+        return happens(random, repeats);
     }
 
     /** Nothing goes wrong any more. */

@@ -13,6 +13,9 @@ import io.dotkv.cluster.register.paxos.ProposerEffect;
 import io.dotkv.cluster.register.paxos.ProposerSettings;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.simulated.Host;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +23,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node of the {@link RegisterWorld}: an acceptor and a proposer, and the disk that outlives them. */
-final class RegisterNode {
+/**
+ * A node of the {@link RegisterWorld}: an acceptor and a proposer, and the disk that outlives them. A message to it
+ * reaches whichever process runs when it arrives.
+ */
+final class RegisterNode implements SimulatedNetwork.Endpoint {
     private static final long MILLI = 1_000_000;
     private static final ProposerSettings SETTINGS =
             new ProposerSettings(150 * MILLI, 700 * MILLI, 20 * MILLI, 200 * MILLI, 100);
 
     private final NodeId id;
+    private final Host host;
     private final RegisterWorld world;
     private final RandomSource random;
     private final RegisterDisk disk;
@@ -45,8 +52,9 @@ final class RegisterNode {
         }
     }
 
-    RegisterNode(NodeId id, RegisterWorld world, Accepted first) {
+    RegisterNode(NodeId id, Host host, RegisterWorld world, Accepted first) {
         this.id = id;
+        this.host = host;
         this.world = world;
         this.random = world.random();
         this.disk = new RegisterDisk(id, random, first);
@@ -54,6 +62,16 @@ final class RegisterNode {
 
     NodeId id() {
         return id;
+    }
+
+    @Override
+    public Host host() {
+        return host;
+    }
+
+    @Override
+    public Scheduler scheduler() {
+        return world.scheduler();
     }
 
     /** The instance on its disk. */
@@ -91,7 +109,7 @@ final class RegisterNode {
     private void remind(Life mine) {
         List<AcceptorQuestion.Remind> questions = mine.acceptor.reminders();
         for (AcceptorQuestion.Remind question : questions) {
-            world.network().ask(id, question, answer -> {
+            world.ask(this, question, answer -> {
                 if (mine == life && mine.acceptor.take(answer) && saved(mine) && !mine.acceptor.isRecollected()) {
                     remind(mine);
                 }
@@ -213,7 +231,7 @@ final class RegisterNode {
                             return;
                         }
                     }
-                    world.network().ask(id, ask.question(), answer -> {
+                    world.ask(this, ask.question(), answer -> {
                         if (mine == life) {
                             carryOut(mine, mine.proposer.take(answer, world.nowNanos()));
                         }

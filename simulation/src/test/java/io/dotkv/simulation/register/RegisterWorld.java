@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.paxos.Accepted;
+import io.dotkv.cluster.api.paxos.AcceptorAnswer;
+import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import io.dotkv.cluster.api.state.Acceptors;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.simulated.Host;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.simulation.linearizability.Linearizability;
 import io.dotkv.simulation.linearizability.LinearizabilityResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One short life of a register on virtual time: nodes that are acceptors and proposers, a network and disks that fail,
@@ -35,7 +41,7 @@ final class RegisterWorld {
     private final Lineage lineage;
     private final List<RegisterNode> nodes = new ArrayList<>();
     private final RegisterClients clients;
-    private final RegisterNetwork network;
+    private final SimulatedNetwork<RegisterNode> network;
     private Rates rates;
     private boolean wasDiskLost;
 
@@ -46,11 +52,11 @@ final class RegisterWorld {
         this.rates = Rates.draw(random);
         int count = 3 + random.nextInt(4);
         int founders = Math.min(count, 2 + random.nextInt(6));
-        this.network = new RegisterNetwork(random, time, nodes, count, rates);
+        this.network = new SimulatedNetwork<>(random, rates, (_, _) -> {});
         this.first = Accepted.first(firstState(founders, Math.min(founders, 2 + random.nextInt(3))));
         this.lineage = new Lineage(first.state());
         for (int index = 0; index < count; index++) {
-            nodes.add(new RegisterNode(name(index), this, first));
+            nodes.add(new RegisterNode(name(index), network.addHost(name(index).name()), this, first));
         }
         this.clients = new RegisterClients(this, new Wishes(random, nodes, rates.acceptorChanges()));
     }
@@ -95,8 +101,35 @@ final class RegisterWorld {
         return fault;
     }
 
-    RegisterNetwork network() {
-        return network;
+    Scheduler scheduler() {
+        return time;
+    }
+
+    /** Carries a question to its node and the answer back, or not. */
+    void ask(RegisterNode from, AcceptorQuestion question, Consumer<AcceptorAnswer> back) {
+        RegisterNode to = nodes.get(question.to().node().name().charAt(0) - 'a');
+        send(from, to, () -> to.answer(question, answer -> send(to, from, () -> back.accept(answer))));
+    }
+
+    private void send(RegisterNode from, RegisterNode to, Runnable arrival) {
+        if (from.equals(to)) {
+            time.execute(arrival);
+        } else {
+            network.send(from, to, "message", true, arrival);
+        }
+    }
+
+    /** Cuts the way from one node to another, that way only, or mends it. */
+    private void flip(Host from, Host to) {
+        if (network.isOpen(from, to)) {
+            network.cut(from, to);
+        } else {
+            network.mend(from, to);
+        }
+    }
+
+    private RegisterNode anyNode() {
+        return nodes.get(random.nextInt(nodes.size()));
     }
 
     Lineage lineage() {
@@ -116,7 +149,7 @@ final class RegisterWorld {
     }
 
     private boolean happens(int perThousand) {
-        return perThousand > 0 && random.nextInt(1_000) < perThousand;
+        return Rates.happens(random, perThousand);
     }
 
     boolean crashesNow() {
@@ -131,7 +164,8 @@ final class RegisterWorld {
             happen();
         }
         rates = rates.healed();
-        network.heal();
+        network.use(rates);
+        network.mendAll();
         boolean mustAnswer = !wasDiskLost;
         for (RegisterNode node : nodes) {
             if (!node.isUp()) {
@@ -144,7 +178,7 @@ final class RegisterWorld {
     }
 
     private void happen() {
-        RegisterNode node = nodes.get(random.nextInt(nodes.size()));
+        RegisterNode node = anyNode();
         switch (random.nextInt(8)) {
             case 0 -> {
                 if (happens(rates.crashes() * 8)) {
@@ -153,7 +187,7 @@ final class RegisterWorld {
             }
             case 1 -> {
                 if (happens(rates.cuts() * 5)) {
-                    network.flip(random.nextInt(nodes.size()), random.nextInt(nodes.size()));
+                    flip(anyNode().host(), anyNode().host());
                 }
             }
             default -> {
@@ -193,7 +227,7 @@ final class RegisterWorld {
         lineage.chosen(value);
         for (RegisterNode other : nodes) {
             if (!other.equals(node) && random.nextInt(3) > 0) {
-                network.deliver(node.id(), other.id(), () -> other.learn(value));
+                send(node, other, () -> other.learn(value));
             }
         }
     }

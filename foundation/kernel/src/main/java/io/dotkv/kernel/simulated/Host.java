@@ -1,13 +1,16 @@
-package io.dotkv.simulation.machine;
+package io.dotkv.kernel.simulated;
 
-import org.jspecify.annotations.Nullable;
+import java.util.BitSet;
 
 /** A machine with an address in the network, on which a process can run. */
 public final class Host {
+    final int number;
+
+    /** The numbers of the hosts that it cannot reach. */
+    final BitSet cutTo = new BitSet();
+
     private final String name;
-    private final int number;
     private String address;
-    private @Nullable NodeProcess running;
 
     /** @param number counts the hosts of a network, from 0 */
     Host(String name, int number) {
@@ -20,10 +23,6 @@ public final class Host {
         return name;
     }
 
-    int number() {
-        return number;
-    }
-
     /** Where it is reached at present. */
     public String address() {
         return address;
@@ -31,16 +30,6 @@ public final class Host {
 
     void moveTo(String other) {
         address = other;
-    }
-
-    /** The process that runs there now, or null. */
-    @Nullable
-    NodeProcess running() {
-        return running;
-    }
-
-    void run(@Nullable NodeProcess process) {
-        running = process;
     }
 
     @Override

@@ -8,55 +8,63 @@ import io.dotkv.cluster.api.paxos.AcceptorAnswer;
 import io.dotkv.cluster.api.paxos.AcceptorQuestion;
 import io.dotkv.cluster.grpc.ClusterWire;
 import io.dotkv.gossip.api.GossipExchange;
-import io.dotkv.gossip.api.GossipExchangeAnswer;
 import io.dotkv.gossip.api.GossipTransport;
 import io.dotkv.gossip.api.Peer;
 import io.dotkv.gossip.grpc.GossipWire;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.kernel.simulated.Host;
+import io.dotkv.kernel.simulated.SimulatedNetwork;
+import io.dotkv.kernel.testkit.LossyLinks;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 
 /**
- * A network on virtual time that delays and loses messages, can be cut between any two nodes, and counts the bytes of
- * the messages' real encodings when asked to. A time-out is a timer of the caller, and an answer a message to it, so
- * both wait while the caller is stalled.
+ * The gossip and cluster calls of a {@link SimulatedCluster} on a {@link SimulatedNetwork}. It counts the bytes of the
+ * messages' real encodings when asked to. The host of a node that has crashed is silent.
  */
-public final class SimulatedNetwork {
-    private static final long MILLI = 1_000_000;
+public final class ClusterTraffic {
+    private static final int SPREAD_MILLIS = 20;
 
-    private final SimulatedTime time;
-    private final RandomSource random;
-    private final Map<String, SimulatedNode> listening = new HashMap<>();
+    private final SimulatedNetwork<StallingProcess> network;
+    private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, List<String>> names = new HashMap<>();
-    private final Set<String> cuts = new HashSet<>();
-    private BiPredicate<SimulatedNode, SimulatedNode> divided = (from, to) -> false;
-    private int lossPercent;
     private boolean counting;
     private boolean gossipIsDown;
     private int exchanges;
     private long clusterBytes;
     private long gossipBytes;
 
-    SimulatedNetwork(SimulatedTime time, RandomSource random) {
-        this.time = time;
-        this.random = random;
+    ClusterTraffic(RandomSource random) {
+        this.network = new SimulatedNetwork<>(random, new LossyLinks(SPREAD_MILLIS, 0), (_, _) -> {});
     }
 
-    void listen(String address, SimulatedNode node) {
-        listening.put(address, node);
+    Host hostAt(String address) {
+        return hosts.computeIfAbsent(address, _ -> network.addHost(address.substring(0, address.indexOf(':'))));
+    }
+
+    /** The host of a node gets a second address. */
+    void alias(String address, SimulatedNode node) {
+        hosts.put(address, node.host());
+    }
+
+    private String firstAddress(String address) {
+        Host host = hosts.get(address);
+        return host == null ? address : host.address();
+    }
+
+    void listen(StallingProcess process) {
+        network.listen(process);
     }
 
     /** A host name that stands for several addresses. */
@@ -65,22 +73,27 @@ public final class SimulatedNetwork {
     }
 
     public void lose(int percent) {
-        lossPercent = percent;
+        network.use(new LossyLinks(SPREAD_MILLIS, percent));
     }
 
     /** Cuts the way from one node to another, one way only. */
     public void cut(SimulatedNode from, SimulatedNode to) {
-        cuts.add(from.address() + " " + to.address());
+        network.cut(from.host(), to.host());
     }
 
-    /** Cuts every way between those of one side and those of the other. */
+    /** Cuts every way between these nodes and the others that there are now. */
     void divide(Set<SimulatedNode> side) {
-        divided = (from, to) -> side.contains(from) != side.contains(to);
+        Set<Host> inside = side.stream().map(SimulatedNode::host).collect(Collectors.toSet());
+        for (Host other : hosts.values()) {
+            for (Host one : inside.contains(other) ? Set.<Host>of() : inside) {
+                network.cut(one, other);
+                network.cut(other, one);
+            }
+        }
     }
 
     public void heal() {
-        cuts.clear();
-        divided = (from, to) -> false;
+        network.mendAll();
     }
 
     /** Counts bytes from now on. */
@@ -110,28 +123,30 @@ public final class SimulatedNetwork {
         return gossipBytes;
     }
 
-    GossipTransport gossip(SimulatedNode from) {
+    GossipTransport gossip(StallingProcess from) {
         return (Peer peer, GossipExchange exchange, long timeoutNanos) -> {
             if (gossipIsDown) {
                 return CompletableFuture.failedStage(new IOException("gossip is down"));
             }
             countGossip(exchange, GossipWire::sizeBytes);
-            CompletionStage<GossipExchangeAnswer> answer = call(
+            return network.request(
                     from,
-                    peer.address(),
+                    firstAddress(peer.address()),
+                    "gossip",
                     timeoutNanos,
-                    target -> target.gossip().exchange(exchange).thenApply(given -> {
-                        countGossip(given, GossipWire::sizeBytes);
-                        return given;
-                    }));
-            return answer;
+                    false,
+                    target -> target.node()
+                            .gossip()
+                            .exchange(exchange)
+                            .thenApply(given -> countGossip(given, GossipWire::sizeBytes)));
         };
     }
 
-    private <M> void countGossip(M message, ToIntFunction<M> size) {
+    private <M> M countGossip(M message, ToIntFunction<M> size) {
         if (counting) {
             gossipBytes += size.applyAsInt(message);
         }
+        return message;
     }
 
     private <M> M countCluster(M message, ToIntFunction<M> size) {
@@ -141,7 +156,7 @@ public final class SimulatedNetwork {
         return message;
     }
 
-    ClusterTransport cluster(SimulatedNode from) {
+    ClusterTransport cluster(StallingProcess from) {
         return new ClusterTransport() {
             @Override
             public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
@@ -156,11 +171,11 @@ public final class SimulatedNetwork {
     }
 
     private final class Way implements ClusterPeer {
-        private final SimulatedNode from;
+        private final StallingProcess from;
         private final String address;
         private final long timeoutNanos;
 
-        private Way(SimulatedNode from, String address, long timeoutNanos) {
+        private Way(StallingProcess from, String address, long timeoutNanos) {
             this.from = from;
             this.address = address;
             this.timeoutNanos = timeoutNanos;
@@ -168,11 +183,14 @@ public final class SimulatedNetwork {
 
         private <T> CompletionStage<T> send(
                 Function<ClusterPeer, CompletionStage<T>> handler, ToIntFunction<T> sizeOfAnswer) {
-            return call(
+            return network.request(
                     from,
-                    address,
+                    firstAddress(address),
+                    "call",
                     timeoutNanos,
-                    target -> handler.apply(target.cluster()).thenApply(given -> countCluster(given, sizeOfAnswer)));
+                    false,
+                    target -> handler.apply(target.node().cluster())
+                            .thenApply(given -> countCluster(given, sizeOfAnswer)));
         }
 
         @Override
@@ -213,56 +231,5 @@ public final class SimulatedNetwork {
         public CompletionStage<Optional<Accepted>> agreed(String clusterId, long version) {
             return send(target -> target.agreed(clusterId, version), answer -> 0);
         }
-    }
-
-    private <T> CompletionStage<T> call(
-            SimulatedNode from,
-            String address,
-            long timeoutNanos,
-            Function<SimulatedNode, CompletionStage<T>> handler) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        from.process().schedule(() -> giveUp(result), timeoutNanos);
-        deliver(
-                from,
-                address,
-                target -> handler.apply(target)
-                        .whenComplete((answer, failure) -> deliver(
-                                target,
-                                from.address(),
-                                caller -> caller.process().execute(() -> complete(result, answer, failure)))));
-        return result;
-    }
-
-    private static <T> void giveUp(CompletableFuture<T> result) {
-        if (!result.isDone()) {
-            result.completeExceptionally(new IOException("no answer in time"));
-        }
-    }
-
-    private static <T> void complete(CompletableFuture<T> result, T answer, Throwable failure) {
-        if (failure == null) {
-            result.complete(answer);
-        } else {
-            result.completeExceptionally(failure);
-        }
-    }
-
-    private void deliver(SimulatedNode from, String address, Consumer<SimulatedNode> arrival) {
-        if (random.nextInt(100) < lossPercent) {
-            return;
-        }
-        long delayNanos = MILLI + Long.remainderUnsigned(random.nextLong(), 20 * MILLI);
-        time.schedule(
-                () -> {
-                    SimulatedNode target = listening.get(address);
-                    if (target != null && target.isUp() && !isCut(from, target, address)) {
-                        arrival.accept(target);
-                    }
-                },
-                delayNanos);
-    }
-
-    private boolean isCut(SimulatedNode from, SimulatedNode to, String address) {
-        return divided.test(from, to) || (!cuts.isEmpty() && cuts.contains(from.address() + " " + address));
     }
 }
