@@ -57,6 +57,7 @@ class KeyCommandsTest extends RealNodeTest {
         assertThat(expect(2, "get", "k".repeat(5000)).err()).contains("KEY has 5000 bytes");
         assertThat(Run.of().exitCode()).isEqualTo(2);
         assertThat(Run.of("cluster").exitCode()).isEqualTo(2);
+        assertThat(Run.of("user").err()).contains("missing subcommand: create, delete, limit or list");
     }
 
     private static String contextOf(String key) {

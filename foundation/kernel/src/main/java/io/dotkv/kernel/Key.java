@@ -9,6 +9,9 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     /** The most bytes a key may have. */
     public static final int MAX_BYTES = 4096;
 
+    /** The most bytes of a strict key, whose row has a prefix before it. */
+    public static final int MAX_STRICT_BYTES = 4000;
+
     /** Keys that begin with these bytes belong to internal rows. Clients cannot use them. */
     public static final Bytes RESERVED = Bytes.wrap(new byte[] {(byte) 0xff, 0, 'd', 'k', 'v', 0});
 

@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
  * underscores, beginning with a letter or digit. Ordered as text.
  */
 public record NodeId(String name) implements Comparable<NodeId> {
+    /** The largest capacity that a node can have, relative to the others. */
+    public static final int MAX_CAPACITY = 1_000_000;
+
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
     public NodeId {

@@ -5,6 +5,9 @@ public record PartitionId(int number) implements Comparable<PartitionId> {
     /** The largest number of partitions a cluster can have. */
     public static final int MAX_PARTITIONS = 65_536;
 
+    /** The most replicas that a partition can have. */
+    public static final int MAX_REPLICAS = 9;
+
     public PartitionId {
         if (number < 0 || number >= MAX_PARTITIONS) {
             throw new IllegalArgumentException("no such partition: " + number);

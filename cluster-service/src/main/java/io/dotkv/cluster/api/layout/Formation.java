@@ -33,7 +33,7 @@ public record Formation(
     public static final int MAX_PARTITIONS = PartitionId.MAX_PARTITIONS;
 
     /** The most replicas of a partition that a cluster can be formed with. */
-    public static final int MAX_REPLICAS = 9;
+    public static final int MAX_REPLICAS = PartitionId.MAX_REPLICAS;
 
     private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{32}");
     private static final int KEY_BYTES = 32;

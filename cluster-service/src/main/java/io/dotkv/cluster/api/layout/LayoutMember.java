@@ -1,5 +1,7 @@
 package io.dotkv.cluster.api.layout;
 
+import io.dotkv.kernel.NodeId;
+
 /**
  * The properties of a member that determine its part of the layout.
  *
@@ -8,15 +10,13 @@ package io.dotkv.cluster.api.layout;
  * @param capacity its share of the data in proportion to those of the others, from 1; 0 for a member that holds nothing
  */
 public record LayoutMember(int number, String zone, int capacity) {
-    /** The largest capacity. */
-    public static final int MAX_CAPACITY = 1_000_000;
 
     public LayoutMember {
         if (number < 1) {
             throw new IllegalArgumentException("a node number is 1 or more, not " + number);
         }
-        if (capacity < 0 || capacity > MAX_CAPACITY) {
-            throw new IllegalArgumentException("a capacity is 0 to " + MAX_CAPACITY + ", not " + capacity);
+        if (capacity < 0 || capacity > NodeId.MAX_CAPACITY) {
+            throw new IllegalArgumentException("a capacity is 0 to " + NodeId.MAX_CAPACITY + ", not " + capacity);
         }
     }
 }

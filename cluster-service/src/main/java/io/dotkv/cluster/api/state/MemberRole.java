@@ -1,6 +1,7 @@
 package io.dotkv.cluster.api.state;
 
 import io.dotkv.cluster.api.layout.LayoutMember;
+import io.dotkv.kernel.NodeId;
 import java.util.regex.Pattern;
 
 /**
@@ -24,8 +25,8 @@ public record MemberRole(String zone, int capacity, boolean leaving) {
             throw new IllegalArgumentException("the name of a zone has at most " + MAX_ZONE_LENGTH
                     + " letters, digits, dots, hyphens and underscores: \"" + zone + "\"");
         }
-        if (capacity < 0 || capacity > LayoutMember.MAX_CAPACITY) {
-            throw new IllegalArgumentException("a capacity is 0 to " + LayoutMember.MAX_CAPACITY + ", not " + capacity);
+        if (capacity < 0 || capacity > NodeId.MAX_CAPACITY) {
+            throw new IllegalArgumentException("a capacity is 0 to " + NodeId.MAX_CAPACITY + ", not " + capacity);
         }
     }
 

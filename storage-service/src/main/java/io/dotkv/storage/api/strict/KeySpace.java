@@ -16,7 +16,7 @@ public enum KeySpace {
     RECEIPTS('p');
 
     /** The most bytes of a strict key. */
-    public static final int MAX_KEY_BYTES = 4000;
+    public static final int MAX_KEY_BYTES = Key.MAX_STRICT_BYTES;
 
     private static final Bytes STRICT = Key.RESERVED.concat(Bytes.utf8("s"));
 

@@ -1,6 +1,6 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.format.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code dotkv backup}. */
@@ -16,11 +16,6 @@ import picocli.CommandLine.Command;
             BackupShowCommand.class,
             BackupVerifyCommand.class
         })
-public final class BackupCommand implements Runnable {
+public final class BackupCommand extends GroupCommand {
     static final String LINE_BAD_BACKUP = "6:refused: the backup is missing or damaged";
-
-    @Override
-    public void run() {
-        throw new UsageException("missing subcommand: create, list, show or verify");
-    }
 }

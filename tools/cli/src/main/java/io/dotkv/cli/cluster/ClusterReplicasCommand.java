@@ -8,7 +8,7 @@ import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
-import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import picocli.CommandLine.Command;
@@ -51,7 +51,7 @@ final class ClusterReplicasCommand extends WriteCommand {
 
     static void check(int replicas) {
         refuse(
-                replicas < 1 || replicas > Formation.MAX_REPLICAS,
-                "a partition has 1 to " + Formation.MAX_REPLICAS + " replicas, not " + replicas);
+                replicas < 1 || replicas > PartitionId.MAX_REPLICAS,
+                "a partition has 1 to " + PartitionId.MAX_REPLICAS + " replicas, not " + replicas);
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.format.UsageException.refuse;
 
+import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.MemberSettings;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,6 @@ import picocli.CommandLine.Option;
 
 /** The options for the zone and capacity of a node. */
 final class RoleOptions {
-    private static final int MAX_CAPACITY = 1_000_000;
 
     @Option(
             names = "--zone",
@@ -34,8 +34,8 @@ final class RoleOptions {
         Optional.ofNullable(zone).ifPresent(settings::setZone);
         Optional.ofNullable(capacity).ifPresent(settings::setCapacity);
         refuse(
-                settings.getCapacity() < 0 || settings.getCapacity() > MAX_CAPACITY,
-                "--capacity takes 0 to " + MAX_CAPACITY + ", not " + capacity);
+                settings.getCapacity() < 0 || settings.getCapacity() > NodeId.MAX_CAPACITY,
+                "--capacity takes 0 to " + NodeId.MAX_CAPACITY + ", not " + capacity);
         return settings.build();
     }
 }

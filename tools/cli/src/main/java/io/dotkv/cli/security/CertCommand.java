@@ -5,7 +5,7 @@ import static io.dotkv.cli.format.UsageException.refuse;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
@@ -45,12 +45,7 @@ import picocli.CommandLine.Parameters;
             UnrevokeCertificateCommand.class,
             ListRevocationsCommand.class
         })
-public final class CertCommand implements Runnable {
-    @Override
-    public void run() {
-        throw new UsageException(
-                "missing subcommand: create-ca, create-node, create-client, join, show, revoke, unrevoke or revoked");
-    }
+public final class CertCommand extends GroupCommand {
 
     @Command(
             name = "create-ca",

@@ -1,7 +1,7 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.format.Table;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Change;
@@ -20,11 +20,7 @@ import picocli.CommandLine.Mixin;
             RoleCommand.RevokeRoleCommand.class,
             RoleCommand.ListRolesCommand.class
         })
-public final class RoleCommand implements Runnable {
-    @Override
-    public void run() {
-        throw new UsageException("missing subcommand: grant, revoke or list");
-    }
+public final class RoleCommand extends GroupCommand {
 
     @Command(name = "grant", description = "Gives a role to a user.")
     static final class GrantRoleCommand extends PolicyCommand {

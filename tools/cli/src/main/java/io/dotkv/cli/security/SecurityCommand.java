@@ -1,8 +1,8 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Table;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Change;
@@ -26,11 +26,7 @@ import picocli.CommandLine.Option;
             SecurityCommand.SecurityStatusCommand.class,
             SecurityCommand.WhoAmICommand.class
         })
-public final class SecurityCommand implements Runnable {
-    @Override
-    public void run() {
-        throw new UsageException("missing subcommand: enable, status or whoami");
-    }
+public final class SecurityCommand extends GroupCommand {
 
     @Command(
             name = "enable",

@@ -1,8 +1,8 @@
 package io.dotkv.cli.security;
 
 import com.google.protobuf.util.Timestamps;
+import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.format.Table;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Change;
@@ -24,11 +24,7 @@ import picocli.CommandLine.Parameters;
             TokenCommand.RevokeTokenCommand.class,
             TokenCommand.ListTokensCommand.class
         })
-public final class TokenCommand implements Runnable {
-    @Override
-    public void run() {
-        throw new UsageException("missing subcommand: create, revoke or list");
-    }
+public final class TokenCommand extends GroupCommand {
 
     @Command(name = "create", description = "Prints a new token of a user. It cannot be shown again.")
     static final class CreateTokenCommand extends PolicyCommand {

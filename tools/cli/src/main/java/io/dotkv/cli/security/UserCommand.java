@@ -1,8 +1,8 @@
 package io.dotkv.cli.security;
 
 import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.format.Table;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Change;
@@ -24,11 +24,7 @@ import picocli.CommandLine.Parameters;
             UserCommand.LimitUserCommand.class,
             UserCommand.ListUsersCommand.class
         })
-public final class UserCommand implements Runnable {
-    @Override
-    public void run() {
-        throw new UsageException("missing subcommand: create, delete, limit or list");
-    }
+public final class UserCommand extends GroupCommand {
 
     @Command(name = "create", description = "Adds a user without roles, unless it exists.")
     static final class CreateUserCommand extends PolicyCommand {

@@ -1,6 +1,6 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.format.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code dotkv strict}. */
@@ -19,9 +19,4 @@ import picocli.CommandLine.Command;
             StrictExpireCommand.class,
             StrictBatchCommand.class
         })
-public final class StrictCommand implements Runnable {
-    @Override
-    public void run() {
-        throw new UsageException("missing subcommand: get, put, delete, increment, expire or batch");
-    }
-}
+public final class StrictCommand extends GroupCommand {}

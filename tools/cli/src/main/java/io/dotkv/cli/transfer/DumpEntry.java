@@ -3,13 +3,13 @@ package io.dotkv.cli.transfer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.dotkv.cli.format.DisplayText;
+import io.dotkv.kernel.Key;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DataType;
 import io.dotkv.proto.replication.v1.Expiry;
 import io.dotkv.proto.replication.v1.MapValue;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.RegisterValues;
-import io.dotkv.storage.api.strict.KeySpace;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +42,8 @@ public record DumpEntry(ByteString key, Content content) {
 
     /** Refuses what a strict key cannot hold. */
     void checkStrict() throws BadLine {
-        if (!key.isValidUtf8() || key.size() > KeySpace.MAX_KEY_BYTES) {
-            throw new BadLine("a strict key is text of up to " + KeySpace.MAX_KEY_BYTES + " bytes");
+        if (!key.isValidUtf8() || key.size() > Key.MAX_STRICT_BYTES) {
+            throw new BadLine("a strict key is text of up to " + Key.MAX_STRICT_BYTES + " bytes");
         } else if (hasTypes() || plainValues().size() != 1) {
             throw new BadLine("a strict key has one value, and no siblings or data types");
         }
