@@ -141,8 +141,4 @@ public final class Connections {
             }
         };
     }
-
-    int count() {
-        return open.size();
-    }
 }

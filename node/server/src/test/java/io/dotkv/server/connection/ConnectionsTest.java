@@ -58,7 +58,6 @@ class ConnectionsTest {
         assertThat(takes(from(1))).isTrue();
         assertThat(takes(from(2))).isTrue();
         assertThat(takes(from(3))).isFalse();
-        assertThat(connections.count()).isEqualTo(2);
     }
 
     @Test
@@ -83,7 +82,7 @@ class ConnectionsTest {
         second.runPendingTasks();
         assertThat(first.isOpen()).isTrue();
         assertThat(second.isOpen()).isFalse();
-        assertThat(connections.count()).isEqualTo(2);
+        assertThat(takes(from(4))).as("both places are taken again").isFalse();
     }
 
     @Test
