@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What the broadcast costs and how fast it is, in clusters of 10, 100 and (in the long form) 1,000 nodes on virtual
- * time. Bytes are those of the encoded messages. Prints the tables of {@code docs/gossip.md}.
+ * time. Bytes are those of the encoded messages. Prints figures of {@code docs/performance.md}.
  */
 @Tag("integration")
 class CostTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The table of crashes of {@code docs/convergence.md}: short runs of the model, each as often as a node writes in it,
+ * Crashes with each kind of loss: short runs of the model, each as often as a node writes in it,
  * and each time the process ends at another write, just before it or just after. What must hold is what always must:
  * {@link Invariants}, and {@link ModelHealing} in the end. {@code -Ddotkv.seeds=100} for a hundred times as many runs.
  */
