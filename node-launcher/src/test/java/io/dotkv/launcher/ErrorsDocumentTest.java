@@ -3,12 +3,11 @@ package io.dotkv.launcher;
 import static io.dotkv.launcher.Repository.all;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.rpc.Code;
 import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.grpc.codec.StatusTable;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,8 +31,8 @@ class ErrorsDocumentTest {
     @Test
     void thePageHasExactlyTheReasonsWithTheirStatus() {
         Set<String> errors = new TreeSet<>();
-        for (Failure.Reason reason : Failure.Reason.values()) {
-            errors.add(Code.forNumber(StatusTable.of(new Failure(reason, "")).getCode()) + " " + reason);
+        for (Failure.Reason reason : EnumSet.complementOf(EnumSet.of(Failure.Reason.DENIED))) {
+            errors.add(new Failure(reason, "").code() + " " + reason);
         }
         Stream.of(PeerRefusedException.Reason.values()).forEach(reason -> errors.add("FAILED_PRECONDITION " + reason));
         Stream.of(StateChange.Refusal.values()).forEach(reason -> errors.add("FAILED_PRECONDITION " + reason));

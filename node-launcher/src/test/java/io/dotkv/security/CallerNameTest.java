@@ -8,26 +8,30 @@ import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.User;
-import io.dotkv.proto.strict.v1.Entry;
 import io.dotkv.proto.strict.v1.PutRequest;
-import io.dotkv.proto.strict.v1.PutResponse;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
-import io.dotkv.replication.strict.grpc.StrictGrpcService;
-import io.grpc.stub.StreamObserver;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.storage.api.strict.Receipt;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Strict keys keep the request ids of users apart by this name. */
 @Tag("integration")
-final class CallerNameTest extends StrictServiceGrpc.StrictServiceImplBase {
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> out) {
-        out.onNext(PutResponse.newBuilder()
-                .setCurrent(Entry.newBuilder().setValue(StrictGrpcService.USER.get()))
-                .build());
-        out.onCompleted();
+final class CallerNameTest {
+
+    private final List<String> callers = new CopyOnWriteArrayList<>();
+
+    private CompletionStage<?> write(RequestContext context, Operation<?> operation) {
+        callers.add(context.caller().name());
+        return Result.done(new StrictOperation.Verdict(Receipt.Status.APPLIED, 1, List.of(), List.of()));
     }
 
     @Test
@@ -35,16 +39,16 @@ final class CallerNameTest extends StrictServiceGrpc.StrictServiceImplBase {
         TestIssuer root = TestIssuer.root("root", 1);
         root.issue("node/n1", 2).writeTo(folder.resolve("n1"), pem(root));
         root.issue("user/web", 3).writeTo(folder.resolve("web"), pem(root));
-        try (GuardedNode node = new GuardedNode(folder, "", this)) {
+        try (GuardedNode node = new GuardedNode(folder, "", this::write)) {
             node.cluster.store(Policy.newBuilder()
                     .addUsers(User.newBuilder()
                             .setName("web")
                             .addGrants(Grant.newBuilder().setRole(Role.WRITE)))
                     .build());
-            PutResponse response = StrictServiceGrpc.newBlockingStub(node.connect("web", ""))
+            var _ = StrictServiceGrpc.newBlockingStub(node.connect("web", ""))
                     .withDeadlineAfter(PATIENCE)
-                    .put(PutRequest.newBuilder().setKey("k").build());
-            assertThat(response.getCurrent().getValue()).isEqualTo("web");
+                    .put(PutRequest.newBuilder().setKey("k").setValue("v").build());
+            assertThat(callers).containsExactly("web");
         }
     }
 }

@@ -7,6 +7,10 @@ import com.google.rpc.ErrorInfo;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.system.SystemClock;
+import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.SecurityOptions;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
@@ -14,13 +18,24 @@ import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.WhoAmIRequest;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.backup.grpc.BackupGrpcService;
+import io.dotkv.replication.feed.grpc.FeedGrpcService;
+import io.dotkv.replication.grpc.ReplicationGrpcService;
+import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.stream.StreamBudget;
+import io.dotkv.replication.strict.grpc.LockGrpcService;
+import io.dotkv.replication.strict.grpc.StrictGrpcService;
 import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.dotkv.tls.TlsFiles;
 import io.dotkv.wire.HostPort;
-import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
@@ -41,13 +56,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /**
- * The TLS and the guard of node n1 in this process, in front of the services of a test. Its certificates are in the
+ * The TLS and the guard of node n1 in this process, in front of the client API of a test. Its certificates are in the
  * folder n1. In a command line, ~ stands for the folder of the test.
  */
 final class GuardedNode implements AutoCloseable {
@@ -62,9 +80,16 @@ final class GuardedNode implements AutoCloseable {
     private final Path folder;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Channels> opened = new ArrayList<>();
+    private final ThreadScheduler scheduler = new ThreadScheduler("test-streams", (thread, failure) -> {});
     private final Server server;
 
-    GuardedNode(Path folder, String options, BindableService... services) throws IOException {
+    GuardedNode(Path folder, String options) throws IOException {
+        this(folder, options, (_, _) -> new CompletableFuture<>());
+    }
+
+    /** @param layer answers the operations that were allowed */
+    GuardedNode(Path folder, String options, BiFunction<RequestContext, Operation<?>, CompletionStage<?>> layer)
+            throws IOException {
         this.folder = folder;
         security = NodeSecurity.open(
                 CommandLine.populateCommand(new SecurityOptions(), words("--certs ~/n1 " + options))
@@ -78,9 +103,38 @@ final class GuardedNode implements AutoCloseable {
                 .workerEventLoopGroup(loop)
                 .channelFactory(this::gated)
                 .directExecutor();
-        Stream.concat(Stream.of(security.service(), new Members()), Stream.of(services))
+        Rpcs rpcs = rpcs(security.authorized(api(layer)));
+        Stream.of(
+                        security.service(),
+                        new Members(),
+                        new ReplicationGrpcService(rpcs, () -> "id", new ByteBudget(1 << 20)),
+                        new StrictGrpcService(rpcs),
+                        new LockGrpcService(rpcs),
+                        new FeedGrpcService(rpcs),
+                        new BackupGrpcService(rpcs))
                 .forEach(service -> builder.addService(security.guard(service.bindService())));
         server = builder.build().start();
+    }
+
+    Rpcs rpcs(ClientApi api) {
+        Clock clock = new SystemClock();
+        return new Rpcs(
+                api,
+                NodeSecurity::caller,
+                clock,
+                ReplicationGrpcSettings.defaults(),
+                new StreamBudget(1 << 20, clock, scheduler),
+                _ -> {});
+    }
+
+    static ClientApi api(BiFunction<RequestContext, Operation<?>, CompletionStage<?>> layer) {
+        return new ClientApi() {
+            @Override
+            @SuppressWarnings("unchecked")
+            public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                return (CompletionStage<Result<R>>) layer.apply(context, operation);
+            }
+        };
     }
 
     private ServerChannel gated() {
@@ -165,6 +219,7 @@ final class GuardedNode implements AutoCloseable {
         opened.forEach(Channels::close);
         server.shutdownNow();
         security.close();
+        scheduler.close();
         var _ = loop.shutdownGracefully(100, 2000, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 }

@@ -11,16 +11,25 @@ import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.Client;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Renewable;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.types.Content;
 import io.dotkv.launcher.Run;
-import io.dotkv.proto.feed.v1.Change;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
-import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.WhoAmIRequest;
+import io.dotkv.replication.api.AnswerSink;
+import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.WatchAnswer;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.Secrets;
 import io.grpc.Channel;
@@ -29,13 +38,15 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -51,38 +62,33 @@ final class RenewedCredentialsTest {
     @TempDir
     Path folder;
 
-    private final BlockingQueue<StreamObserver<WatchResponse>> watches = new LinkedBlockingQueue<>();
+    private final BlockingQueue<AnswerSink<WatchAnswer>> watches = new LinkedBlockingQueue<>();
     private final BlockingQueue<Runnable> answers = new LinkedBlockingQueue<>();
     private TestIssuer root;
     private GuardedNode node;
 
-    /** Sends a heartbeat, and leaves the rest to the test. */
-    private final class Feeds extends FeedServiceGrpc.FeedServiceImplBase {
-        @Override
-        public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
-            out.onNext(WatchResponse.getDefaultInstance());
-            watches.add(out);
+    /** Sends a watch a heartbeat, and leaves the rest to the test. */
+    private CompletionStage<?> serve(RequestContext context, Operation<?> operation) {
+        CompletableFuture<Result<?>> result = new CompletableFuture<>();
+        if (operation instanceof FeedOperation.Follow follow) {
+            var _ = follow.sink().send().apply(answer(List.of(), false));
+            watches.add(follow.sink());
+        } else if (operation instanceof Operation.Write) {
+            answers.add(() -> result.complete(
+                    new Result.Done<>(new AppliedWrite(ContextToken.NONE, 0, List.of(), Optional.empty(), List.of()))));
         }
+        return result;
     }
 
-    /** Answers an operation when the test says so. */
-    private final class Pipelines extends ReplicationServiceGrpc.ReplicationServiceImplBase {
-        @Override
-        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> out) {
-            return new StreamObserver<>() {
-                @Override
-                public void onNext(PipelineRequest request) {
-                    answers.add(() -> out.onNext(
-                            PipelineResponse.newBuilder().setId(request.getId()).build()));
-                }
+    private static WatchAnswer answer(List<WatchAnswer.Change> changes, boolean isCaughtUp) {
+        return new WatchAnswer("", changes, Optional.empty(), isCaughtUp, 0, 0, 0);
+    }
 
-                @Override
-                public void onError(Throwable cancelled) {}
-
-                @Override
-                public void onCompleted() {}
-            };
-        }
+    private static PipelineRequest delete(long id) {
+        return PipelineRequest.newBuilder()
+                .setId(id)
+                .setDelete(DeleteRequest.newBuilder().setKey("a/k"))
+                .build();
     }
 
     @BeforeEach
@@ -90,7 +96,7 @@ final class RenewedCredentialsTest {
         root = TestIssuer.root("root", 1);
         root.issue("node/n1", 2).writeTo(folder.resolve("n1"), pem(root));
         root.issue("user/web", 3).writeTo(folder.resolve("web"), pem(root));
-        node = new GuardedNode(folder, "", new Feeds(), new Pipelines());
+        node = new GuardedNode(folder, "", this::serve);
         node.manage("user create web");
         node.manage("role grant web read-write a/");
     }
@@ -123,11 +129,9 @@ final class RenewedCredentialsTest {
     }
 
     private void assertGoesOn(CompletableFuture<Run> watch) throws Exception {
-        next(watches)
-                .onNext(WatchResponse.newBuilder()
-                        .addChanges(Change.newBuilder().setKey("a/late"))
-                        .setCaughtUp(true)
-                        .build());
+        WatchAnswer.Change late = new WatchAnswer.OfKey(
+                new PartitionId(0), Optional.empty(), Key.of("a/late"), 0, Content.of(List.of()), false);
+        var _ = next(watches).send().apply(answer(List.of(late), true));
         assertThat(watch.get().out()).contains("a/late");
     }
 
@@ -193,7 +197,7 @@ final class RenewedCredentialsTest {
         var idle = ReplicationServiceGrpc.newBlockingV2Stub(withToken)
                 .withDeadlineAfter(PATIENCE)
                 .pipeline();
-        pipeline.write(PipelineRequest.newBuilder().setId(1).build());
+        pipeline.write(delete(1));
         Runnable underWay = next(answers);
 
         revoke(token);
@@ -205,7 +209,7 @@ final class RenewedCredentialsTest {
         later.read();
         node.manage("role revoke web read-write a/");
         assertThatThrownBy(later::read).hasMessageContaining("PERMISSION_DENIED");
-        pipeline.write(PipelineRequest.newBuilder().setId(2).build());
+        pipeline.write(delete(2));
         assertThat(channel.getState(false)).as("the connection stays").isEqualTo(ConnectivityState.READY);
         assertThat(whoAmI(channel)).isEqualTo("user web");
 

@@ -6,11 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.cli.backup.BackupStore;
 import io.dotkv.launcher.Run;
-import io.dotkv.proto.backup.v1.BackupServiceGrpc;
-import io.dotkv.proto.backup.v1.BeginRestoreRequest;
-import io.dotkv.proto.backup.v1.BeginRestoreResponse;
-import io.dotkv.proto.backup.v1.DescribeSourceRequest;
-import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Limits;
@@ -20,14 +15,19 @@ import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.Token;
 import io.dotkv.proto.security.v1.User;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.backup.grpc.BackupGrpcService;
 import io.dotkv.tls.Secrets;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -55,22 +55,18 @@ final class RestoredUsersTest {
         root.issue("user/operator", 0x11).writeTo(folder.resolve("operator"), pem(root));
         root.issue("user/web", 0x12).writeTo(folder.resolve("web"), pem(root));
         root.issue("user/web", 0x13).writeTo(folder.resolve("revoked"), pem(root));
-        node = new GuardedNode(folder, "", new NoPartitions());
+        node = new GuardedNode(folder, "", this::withoutPartitions);
     }
 
-    private final class NoPartitions extends BackupServiceGrpc.BackupServiceImplBase {
-        @Override
-        public void describeSource(DescribeSourceRequest request, StreamObserver<DescribeSourceResponse> out) {
-            out.onNext(DescribeSourceResponse.newBuilder().setClusterId("old").build());
-            out.onCompleted();
+    private CompletionStage<?> withoutPartitions(RequestContext context, Operation<?> operation) {
+        if (operation instanceof BackupOperation.DescribeSource) {
+            return Result.done(new BackupOperation.Source("old", 0, 0));
         }
-
-        @Override
-        public void beginRestore(BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> out) {
-            restores.incrementAndGet();
-            out.onNext(BeginRestoreResponse.newBuilder().setClusterId("new").build());
-            out.onCompleted();
+        if (operation instanceof BackupOperation.RecordBackup) {
+            return Result.done(true);
         }
+        restores.incrementAndGet();
+        return Result.done("new");
     }
 
     private static User user(String name, Role role, String prefix) {
@@ -149,7 +145,7 @@ final class RestoredUsersTest {
     @Test
     void aNodeThatCannotExportUsersIsBackedUpWithoutThem() throws IOException {
         Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
-                .addService(new NoPartitions())
+                .addService(new BackupGrpcService(node.rpcs(GuardedNode.api(this::withoutPartitions))))
                 .build()
                 .start();
         try {

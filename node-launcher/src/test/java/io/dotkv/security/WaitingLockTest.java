@@ -13,9 +13,10 @@ import io.dotkv.proto.security.v1.User;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockResponse;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
+import io.dotkv.replication.api.LockOperation;
+import io.dotkv.replication.api.Result;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -28,32 +29,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A Lock waits for long, so the guard keeps checking it. */
 @Tag("integration")
-final class WaitingLockTest extends LockServiceGrpc.LockServiceImplBase {
+final class WaitingLockTest {
+
+    private static final String LEASE = "0".repeat(16);
+
     @TempDir
     Path folder;
 
-    private final CompletableFuture<StreamObserver<LockResponse>> waiting = new CompletableFuture<>();
-    private volatile boolean isCancelled;
+    private final CompletableFuture<Result<List<LockOperation.Holder>>> waiting = new CompletableFuture<>();
     private GuardedNode node;
     private Future<LockResponse> call;
-
-    @Override
-    public void lock(LockRequest request, StreamObserver<LockResponse> out) {
-        ((ServerCallStreamObserver<LockResponse>) out).setOnCancelHandler(() -> isCancelled = true);
-        waiting.complete(out);
-    }
 
     @BeforeEach
     void start() throws Exception {
         TestIssuer root = TestIssuer.root("root", 1);
         root.issue("node/n1", 2).writeTo(folder.resolve("n1"), pem(root));
         root.issue("user/web", 3).writeTo(folder.resolve("web"), pem(root));
-        node = new GuardedNode(folder, "", this);
+        node = new GuardedNode(folder, "", (_, _) -> waiting);
         node.cluster.store(writerOf("a/"));
         call = LockServiceGrpc.newFutureStub(node.connect("web", ""))
                 .withDeadlineAfter(PATIENCE)
-                .lock(LockRequest.newBuilder().setName("a/job").build());
-        await("it waits", waiting::isDone);
+                .lock(LockRequest.newBuilder().setName("a/job").setLease(LEASE).build());
+        await("it waits", () -> waiting.getNumberOfDependents() > 0);
     }
 
     @AfterEach
@@ -70,8 +67,7 @@ final class WaitingLockTest extends LockServiceGrpc.LockServiceImplBase {
     }
 
     private void grant() {
-        waiting.join().onNext(LockResponse.newBuilder().setAcquired(true).build());
-        waiting.join().onCompleted();
+        waiting.complete(new Result.Done<>(List.of(new LockOperation.Holder(0, LEASE, "", 1, 1))));
     }
 
     @ParameterizedTest
@@ -83,7 +79,7 @@ final class WaitingLockTest extends LockServiceGrpc.LockServiceImplBase {
     void theWaitEndsWithTheRightsOfItsUser(String command, String status) throws Exception {
         node.manage(command);
         assertThatThrownBy(call::get).hasMessageContaining(status);
-        await("the handler gives up", () -> isCancelled);
+        await("the handler gives up", waiting::isCancelled);
     }
 
     @Test

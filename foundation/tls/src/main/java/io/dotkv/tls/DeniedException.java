@@ -42,25 +42,27 @@ public final class DeniedException extends RuntimeException {
                 Code.FAILED_PRECONDITION, "INVALID_CHANGE", "Nothing was changed: " + sentence + ".");
     }
 
+    public Code code() {
+        return code;
+    }
+
+    public long retryMillis() {
+        return retryMillis;
+    }
+
     public String reason() {
         return reason;
     }
 
-    /** For a call that has begun. It does not say what was done. */
-    public Status statusWithoutOutcome() {
-        return Status.newBuilder()
+    /** With its details. Only the code ABORTED leaves the outcome open. */
+    public Status status() {
+        Status.Builder status = Status.newBuilder()
                 .setCode(code.getNumber())
                 .setMessage(String.valueOf(getMessage()))
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
                         .setReason(reason)
                         .setDomain("dotkv")
                         .build()))
-                .build();
-    }
-
-    /** With its details. Only the code ABORTED leaves the outcome open. */
-    public Status status() {
-        Status.Builder status = statusWithoutOutcome().toBuilder()
                 .addDetails(Any.pack(WriteOutcome.newBuilder()
                         .setOutcome(code == Code.ABORTED ? Outcome.UNKNOWN : Outcome.NOT_APPLIED)
                         .build()));

@@ -1,24 +1,30 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.backup.grpc.BackupGrpcService;
 import io.dotkv.replication.feed.grpc.FeedGrpcService;
 import io.dotkv.replication.grpc.CoordinatorHeader;
 import io.dotkv.replication.grpc.LayoutHeader;
 import io.dotkv.replication.grpc.ReplicationGrpcService;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.RequestIds;
 import io.dotkv.replication.grpc.stream.StreamBudget;
+import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.strict.grpc.LockGrpcService;
 import io.dotkv.replication.strict.grpc.StrictGrpcService;
-import io.dotkv.security.GroupUsers;
+import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.LayerService;
 import io.dotkv.server.connection.UnreadStreams;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.NodeMetrics;
+import io.dotkv.telemetry.metrics.OperationMetrics;
+import io.dotkv.telemetry.trace.Diagnostics;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -28,24 +34,27 @@ import java.util.function.Supplier;
  * @param self this node, as its cluster layer has shown it
  */
 record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, Supplier<NodeIdentity> self) {
-    List<LayerService> of(LocalReplication local, LiveSettings live) {
+    List<LayerService> of(LocalReplication local, Diagnostics diagnostics) {
         Clock clock = ports.clock();
-        ReplicationGrpcSettings rpcs = rpcSettings(live);
+        ByteBudget answers = new ByteBudget(settings.memory().waitingAnswerBytes());
+        OperationMetrics measured = metrics.operations();
+        ClientApi api = new ClientWrappers(diagnostics, ports.security(), measured, answers)
+                .around(new LocalClientApi(local, clock));
         StreamBudget streams = new StreamBudget(settings.memory().unsentStreamBytes(), clock, ports.watches());
         metrics.observe(streams);
+        Rpcs rpcs =
+                new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         return List.of(
                 LayerService.of(
-                        new ReplicationGrpcService(
-                                metrics.metered(local), local.admin(), clock, new RequestIds(ports.random()), rpcs),
+                        new ReplicationGrpcService(rpcs, new RequestIds(ports.random()), answers),
                         self,
                         new LayoutHeader(local::layoutVersion),
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
-                LayerService.of(new StrictGrpcService(local.strict(), local, clock, rpcs), self),
-                LayerService.of(new LockGrpcService(local.strict(), clock, rpcs), self),
-                LayerService.of(new BackupGrpcService(local.backups(), clock, streams, rpcs), self, unread),
-                LayerService.of(
-                        new FeedGrpcService(local.feeds(), clock, streams, rpcs, GroupUsers::of), self, unread));
+                LayerService.of(new StrictGrpcService(rpcs), self),
+                LayerService.of(new LockGrpcService(rpcs), self),
+                LayerService.of(new BackupGrpcService(rpcs), self, unread),
+                LayerService.of(new FeedGrpcService(rpcs), self, unread));
     }
 
     private ReplicationGrpcSettings rpcSettings(LiveSettings live) {
@@ -55,7 +64,6 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                 ReplicationLimits.maxDeadline(live, limits.maxDeadline()),
                 limits.maxValueBytes(),
                 ReplicationGrpcSettings.defaults().pipelineInFlight(),
-                settings.memory().waitingAnswerBytes(),
                 limits.isSloppy());
     }
 }

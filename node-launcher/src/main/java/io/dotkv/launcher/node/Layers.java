@@ -145,7 +145,7 @@ final class Layers {
     }
 
     CallObservers observers() {
-        return new CallObservers(metrics.tracers(), List.of(diagnostics.interceptor()), metrics::interceptorsOf);
+        return new CallObservers(metrics.tracers(), List.of(diagnostics.interceptor()));
     }
 
     @Nullable
@@ -257,7 +257,7 @@ final class Layers {
                     new Canary(local, ports.clock(), ports.scheduler(), ports.random(), metrics.canary())::start);
         }
         ReplicationLimits.register(diagnostics.live(), local, settings.live(), settings.scrub());
-        services.addAll(new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics.live()));
+        services.addAll(new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics));
     }
 
     private Cluster attach() {

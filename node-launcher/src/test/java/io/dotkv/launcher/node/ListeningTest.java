@@ -63,7 +63,7 @@ class ListeningTest {
                 loops,
                 security,
                 List.of(),
-                new CallObservers(List.of(), List.of(), _ -> List.of()));
+                new CallObservers(List.of(), List.of()));
         server.start();
         server.setServing(true);
         try (PeerChannels peers = new PeerChannels(loops, WireCompression.NONE, security);

@@ -11,11 +11,16 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a {@link GuardedCall} of each call to a node with certificates, and checks the open ones again. Any thread. */
+/**
+ * What the checks of a node with certificates share. It makes a {@link GuardedCall} of each gRPC call, and has open
+ * calls and lasting operations checked again. Any thread.
+ */
 final class AccessControl implements ServerInterceptor {
     private final AccessTable table;
     private final Authenticator authenticator;
@@ -23,6 +28,8 @@ final class AccessControl implements ServerInterceptor {
     private final BooleanSupplier isOpen;
     private final Set<GuardedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
     private final Map<String, UserQuota> quotas = new ConcurrentHashMap<>();
+    private final Set<Runnable> lasting = ConcurrentHashMap.newKeySet();
+    private final AtomicLong round = new AtomicLong();
     private final long userBytes;
 
     /**
@@ -54,9 +61,13 @@ final class AccessControl implements ServerInterceptor {
         return guarded.start(headers, next);
     }
 
-    /** The caller, or a {@link DeniedException}. */
-    Caller identify(OpenConnection connection, @Nullable String authorization) {
-        if (!connection.isEncrypted() && !isOpen()) {
+    /** The login of a client, or a {@link DeniedException}. */
+    Login login(OpenConnection connection, @Nullable String authorization) {
+        return new Login(this, () -> identify(connection, authorization));
+    }
+
+    private Caller identify(OpenConnection connection, @Nullable String authorization) {
+        if (!connection.isEncrypted() && !isOpen.getAsBoolean()) {
             // A node that has connected before security was enabled comes back with TLS.
             connection.leaveSoon();
             throw new DeniedException(
@@ -64,7 +75,11 @@ final class AccessControl implements ServerInterceptor {
                     "TLS_REQUIRED",
                     "This node requires TLS. Use dotkv with --certs, or grpcurl with -cacert.");
         }
-        return authenticator.identify(connection, authorization);
+        Caller caller = authenticator.identify(connection, authorization);
+        if (caller.kind() != Caller.Kind.ANONYMOUS || isExempt(caller)) {
+            connection.trust();
+        }
+        return caller;
     }
 
     /** Whether this is the secret of a token. Strangers must not fill the log of calls. */
@@ -72,8 +87,24 @@ final class AccessControl implements ServerInterceptor {
         return authenticator.knows(secret);
     }
 
-    boolean isOpen() {
-        return isOpen.getAsBoolean();
+    /** Whether the caller has no credentials and needs none. */
+    boolean isExempt(Caller caller) {
+        return caller.kind() == Caller.Kind.ANONYMOUS && isOpen.getAsBoolean();
+    }
+
+    /** Changes whenever credentials may have lost their meaning. */
+    long round() {
+        return round.get();
+    }
+
+    void nextRound() {
+        round.incrementAndGet();
+    }
+
+    /** Repeats a check with each {@link #recheck} until an operation ends. */
+    void supervise(Runnable check, CompletionStage<?> operation) {
+        lasting.add(check);
+        var _ = operation.whenComplete((result, cancelled) -> lasting.remove(check));
     }
 
     AuditTrail audit() {
@@ -86,13 +117,15 @@ final class AccessControl implements ServerInterceptor {
 
     /** Once a second. */
     void tick() {
+        nextRound();
         audit.tick();
         calls.forEach(GuardedCall::abortIfStalled);
         recheck();
     }
 
-    /** Ends the open calls that have lost their role or their credentials. */
+    /** Ends the open calls and operations that have lost their role or their credentials. */
     void recheck() {
         calls.forEach(GuardedCall::recheck);
+        lasting.forEach(Runnable::run);
     }
 }

@@ -23,10 +23,12 @@ import io.grpc.health.v1.HealthGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Who may call which rpc. A node does not start with an rpc that has no line here. Immutable after its construction.
+ * Who may call which rpc. A node does not start with an rpc that has no line here. For the rpcs of clients a line only
+ * spares the node a request that cannot be allowed: {@link AuthorizedApi} decides. Immutable after its construction.
  */
 final class AccessTable {
     private final Map<String, AccessRule<?>> rules = new HashMap<>();
@@ -35,9 +37,9 @@ final class AccessTable {
      * One line.
      *
      * @param level what the caller needs before the request is read
-     * @param check what it needs for each request
+     * @param sender the node that a request names as its sender, if it names one
      */
-    record AccessRule<Q>(AccessLevel level, BiConsumer<Q, KeyCheck> check) {}
+    record AccessRule<Q>(AccessLevel level, @Nullable Function<Q, String> sender) {}
 
     AccessTable(AccessLevel health, AccessLevel reflection) {
         allow(health, HealthGrpc.getCheckMethod(), HealthGrpc.getWatchMethod());
@@ -45,102 +47,63 @@ final class AccessTable {
                 reflection,
                 io.grpc.reflection.v1.ServerReflectionGrpc.getServerReflectionInfoMethod(),
                 io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServerReflectionInfoMethod());
-        keys();
-        strictKeys();
-        feeds();
+        clients();
         storage();
         gossip();
         cluster();
         administration();
     }
 
-    private void keys() {
-        rule(READ, ReplicationServiceGrpc.getGetMethod(), (request, check) -> check.get(request));
-        rule(
+    private void clients() {
+        allow(
                 READ,
+                ReplicationServiceGrpc.getGetMethod(),
                 ReplicationServiceGrpc.getGetManyMethod(),
-                (request, check) -> request.getGetsList().forEach(check::get));
-        rule(
-                READ,
                 ReplicationServiceGrpc.getReadMethod(),
-                (request, check) -> check.read(request.getKeyBytes().concat(request.getRawKey())));
-        rule(
-                READ,
                 ReplicationServiceGrpc.getExplainMethod(),
-                (request, check) -> check.read(request.getKeyBytes().concat(request.getRawKey())));
-        rule(READ, ReplicationServiceGrpc.getScanMethod(), (request, check) -> check.scan(request));
-        rule(
-                READ,
-                ReplicationServiceGrpc.getCombineSetsMethod(),
-                (request, check) -> request.getSetsList()
-                        .forEach(set -> check.read(set.getKeyBytes().concat(set.getRawKey()))));
-        rule(WRITE, ReplicationServiceGrpc.getPutMethod(), (request, check) -> check.put(request));
-        rule(
+                ReplicationServiceGrpc.getScanMethod(),
+                ReplicationServiceGrpc.getCombineSetsMethod());
+        allow(
                 WRITE,
+                ReplicationServiceGrpc.getPutMethod(),
                 ReplicationServiceGrpc.getPutManyMethod(),
-                (request, check) -> request.getPutsList().forEach(check::put));
-        rule(WRITE, ReplicationServiceGrpc.getDeleteMethod(), (request, check) -> check.delete(request));
-        rule(
-                WRITE,
+                ReplicationServiceGrpc.getDeleteMethod(),
                 ReplicationServiceGrpc.getDeleteManyMethod(),
-                (request, check) -> request.getDeletesList().forEach(check::delete));
-        rule(
-                WRITE,
                 ReplicationServiceGrpc.getUpdateMethod(),
-                (request, check) -> check.write(request.getKeyBytes().concat(request.getRawKey())));
-        rule(
-                WRITE,
-                ReplicationServiceGrpc.getExpireMethod(),
-                (request, check) -> check.write(request.getKeyBytes().concat(request.getRawKey())));
-        rule(USER, ReplicationServiceGrpc.getPipelineMethod(), (request, check) -> check.pipelined(request));
+                ReplicationServiceGrpc.getExpireMethod());
+        allow(USER, ReplicationServiceGrpc.getPipelineMethod());
         allow(
                 OPERATE,
                 ReplicationServiceGrpc.getScrubMethod(),
                 ReplicationServiceGrpc.getConvergeMethod(),
                 ReplicationServiceGrpc.getGetPullsMethod(),
                 ReplicationServiceGrpc.getPullNowMethod());
-    }
-
-    private void strictKeys() {
-        rule(READ, StrictServiceGrpc.getScanMethod(), (request, check) -> check.read(request.getPrefixBytes()));
-        rule(READ, StrictServiceGrpc.getGetMethod(), (request, check) -> check.read(request.getKeyBytes()));
-        rule(
+        allow(
+                READ,
+                StrictServiceGrpc.getScanMethod(),
+                StrictServiceGrpc.getGetMethod(),
+                StrictServiceGrpc.getBatchMethod());
+        allow(
                 WRITE,
                 StrictServiceGrpc.getPutMethod(),
-                (request, check) -> check.write(request.getKeyBytes(), request.hasOnlyIf()));
-        rule(
-                WRITE,
                 StrictServiceGrpc.getDeleteMethod(),
-                (request, check) -> check.write(request.getKeyBytes(), request.hasOnlyIf()));
-        rule(
-                WRITE,
                 StrictServiceGrpc.getIncrementMethod(),
-                (request, check) -> check.write(request.getKeyBytes(), true));
-        rule(WRITE, StrictServiceGrpc.getExpireMethod(), (request, check) -> check.write(request.getKeyBytes(), true));
-        rule(
-                READ,
-                StrictServiceGrpc.getBatchMethod(),
-                (request, check) -> request.getOperationsList().forEach(check::strict));
-        rule(WRITE, StrictServiceGrpc.getNextMethod(), (request, check) -> check.write(request.getNameBytes()));
+                StrictServiceGrpc.getExpireMethod(),
+                StrictServiceGrpc.getNextMethod());
         allow(
                 WRITE,
                 LockServiceGrpc.getGrantMethod(),
                 LockServiceGrpc.getKeepAliveMethod(),
-                LockServiceGrpc.getRevokeMethod());
-        rule(WRITE, LockServiceGrpc.getLockMethod(), (request, check) -> check.write(request.getNameBytes()));
-        rule(WRITE, LockServiceGrpc.getUnlockMethod(), (request, check) -> check.write(request.getNameBytes()));
-        // It shows the ids of leases, which suffice to revoke them.
-        rule(WRITE, LockServiceGrpc.getGetHoldersMethod(), (request, check) -> check.write(request.getNameBytes()));
-    }
-
-    private void feeds() {
-        rule(READ, FeedServiceGrpc.getWatchMethod(), (request, check) -> check.watch(request));
-        rule(
+                LockServiceGrpc.getRevokeMethod(),
+                LockServiceGrpc.getLockMethod(),
+                LockServiceGrpc.getUnlockMethod(),
+                LockServiceGrpc.getGetHoldersMethod());
+        allow(
                 READ,
+                FeedServiceGrpc.getWatchMethod(),
                 FeedServiceGrpc.getReadAtMethod(),
-                (request, check) -> check.read(request.getKeyBytes().concat(request.getRawKey())));
-        rule(READ, FeedServiceGrpc.getCommitMethod(), (request, check) -> check.read(request.getGroupBytes()));
-        rule(WRITE, FeedServiceGrpc.getDeleteGroupMethod(), (request, check) -> check.write(request.getGroupBytes()));
+                FeedServiceGrpc.getCommitMethod());
+        allow(WRITE, FeedServiceGrpc.getDeleteGroupMethod());
     }
 
     private void storage() {
@@ -172,7 +135,7 @@ final class AccessTable {
     private void gossip() {
         allow(OPERATE, GossipServiceGrpc.getSubscribeMethod(), GossipServiceGrpc.getListPeersMethod());
         allow(NODE, GossipServiceGrpc.getPublishMethod(), GossipServiceGrpc.getSetPeersMethod());
-        rule(NODE, GossipServiceGrpc.getExchangeMethod(), (request, check) -> check.sentBy(request.getSender()));
+        fromNode(GossipServiceGrpc.getExchangeMethod(), request -> request.getSender());
     }
 
     private void cluster() {
@@ -199,15 +162,13 @@ final class AccessTable {
                 ClusterServiceGrpc.getAskAcceptorMethod(),
                 ClusterServiceGrpc.getProposeMethod(),
                 ClusterServiceGrpc.getGetAgreedMethod());
-        rule(
-                NODE,
+        fromNode(
                 ClusterServiceGrpc.getProbeMethod(),
-                (request, check) -> check.sentBy(request.getProber().getNode()));
-        rule(
-                NODE,
+                request -> request.getProber().getNode());
+        fromNode(
                 ClusterServiceGrpc.getExchangeStateMethod(),
-                (request, check) -> check.sentBy(request.getSender().getNode()));
-        rule(NODE, ClusterServiceGrpc.getFormMethod(), (request, check) -> check.sentBy(request.getFormer()));
+                request -> request.getSender().getNode());
+        fromNode(ClusterServiceGrpc.getFormMethod(), request -> request.getFormer());
     }
 
     private void administration() {
@@ -228,12 +189,12 @@ final class AccessTable {
 
     private void allow(AccessLevel level, MethodDescriptor<?, ?>... methods) {
         for (MethodDescriptor<?, ?> method : methods) {
-            rule(level, method, (_, _) -> {});
+            rules.put(method.getFullMethodName(), new AccessRule<>(level, null));
         }
     }
 
-    private <Q> void rule(AccessLevel level, MethodDescriptor<Q, ?> method, BiConsumer<Q, KeyCheck> check) {
-        rules.put(method.getFullMethodName(), new AccessRule<>(level, check));
+    private <Q> void fromNode(MethodDescriptor<Q, ?> method, Function<Q, String> sender) {
+        rules.put(method.getFullMethodName(), new AccessRule<>(NODE, sender));
     }
 
     @SuppressWarnings("unchecked") // A name determines the type of the request.

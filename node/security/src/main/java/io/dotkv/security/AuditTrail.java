@@ -6,18 +6,19 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.dotkv.cluster.api.state.AccessRecord;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.UpdatePolicyRequest;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.RequestContext;
 import io.dotkv.tls.Secrets;
 import java.io.IOException;
-import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -39,18 +40,23 @@ final class AuditTrail implements AutoCloseable {
     private final AuditLog denials;
     private final AuditLog calls;
     private final AuditLog writes;
-    private final List<ByteString> prefixes;
+    private final List<Bytes> prefixes;
     private final AtomicLongMap<String> recentDenials = AtomicLongMap.create();
     private final AtomicLongMap<String> denied = AtomicLongMap.create();
 
     /** Who calls what from where. */
-    record CallInfo(Caller caller, SocketAddress from, String rpc) {
+    record CallInfo(Caller caller, String from, String rpc) {
+
+        static CallInfo of(RequestContext context) {
+            return new CallInfo(Login.callerOf(context.caller()), context.peer().get(), context.rpc());
+        }
+
         Map<String, Object> fields(String event) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("time", Instant.now().toString());
             fields.put("event", event);
             fields.put("caller", caller.toString());
-            fields.put("from", from.toString().replaceFirst("^/", ""));
+            fields.put("from", from);
             fields.put("rpc", rpc);
             return fields;
         }
@@ -62,7 +68,7 @@ final class AuditTrail implements AutoCloseable {
         denials = new AuditLog(folder.resolve("denied.jsonl"));
         calls = new AuditLog(folder.resolve("calls.jsonl"));
         writes = new AuditLog(folder.resolve("writes.jsonl"));
-        this.prefixes = prefixes.stream().map(ByteString::copyFromUtf8).toList();
+        this.prefixes = prefixes.stream().map(Bytes::utf8).toList();
     }
 
     void denied(CallInfo call, String reason, @Nullable String sentence) {
@@ -111,15 +117,19 @@ final class AuditTrail implements AutoCloseable {
                 : request;
     }
 
-    void writes(Supplier<CallInfo> call, List<ByteString> keys) {
+    void writes(RequestContext context, List<Access> accesses) {
         if (prefixes.isEmpty()) {
             return;
         }
-        keys.stream().filter(key -> prefixes.stream().anyMatch(key::startsWith)).forEach(key -> {
-            Map<String, Object> fields = call.get().fields("write");
-            fields.put("key", AuditLog.text(key));
-            writes.write(fields);
-        });
+        accesses.stream()
+                .filter(access -> access.role().writes())
+                .flatMap(access -> access.key().stream())
+                .filter(key -> prefixes.stream().anyMatch(key::startsWith))
+                .forEach(key -> {
+                    Map<String, Object> fields = CallInfo.of(context).fields("write");
+                    fields.put("key", AuditLog.text(ByteString.copyFrom(key.array())));
+                    writes.write(fields);
+                });
     }
 
     /** Once a second. */

@@ -1,12 +1,14 @@
 package io.dotkv.security;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.rpc.Code;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.User;
+import io.dotkv.replication.api.Access;
 import io.dotkv.tls.DeniedException;
-import io.grpc.Context;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Caller(Kind kind, User user) {
     static final Caller ANONYMOUS = new Caller(Kind.ANONYMOUS, User.getDefaultInstance());
-
-    /** The caller of the current call. */
-    static final Context.Key<Caller> KEY = Context.keyWithDefault("dotkv-caller", ANONYMOUS);
 
     /** How much is known of a caller. */
     enum Kind {
@@ -43,6 +42,33 @@ record Caller(Kind kind, User user) {
             }
         }
         return false;
+    }
+
+    boolean has(Access access) {
+        ByteString key = keyOf(access);
+        return levelsOf(access.role()).stream().allMatch(level -> has(level, key));
+    }
+
+    /** Refuses unless it has the access. */
+    void require(Access access) {
+        ByteString key = keyOf(access);
+        levelsOf(access.role()).forEach(level -> require(level, key));
+    }
+
+    private static @Nullable ByteString keyOf(Access access) {
+        return access.key()
+                .map(key -> UnsafeByteOperations.unsafeWrap(key.array()))
+                .orElse(null);
+    }
+
+    private static List<AccessLevel> levelsOf(Access.Role role) {
+        return switch (role) {
+            case READ -> List.of(AccessLevel.READ);
+            case WRITE -> List.of(AccessLevel.WRITE);
+            case READ_WRITE -> List.of(AccessLevel.WRITE, AccessLevel.READ);
+            case OPERATE -> List.of(AccessLevel.OPERATE);
+            case ADMIN -> List.of(AccessLevel.ADMIN);
+        };
     }
 
     private static boolean gives(Role role, AccessLevel level) {

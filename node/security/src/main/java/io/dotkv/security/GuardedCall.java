@@ -3,16 +3,11 @@ package io.dotkv.security;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.proto.backup.v1.BackupServiceGrpc;
-import io.dotkv.proto.feed.v1.WatchResponse;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.security.v1.JoinRequest;
-import io.dotkv.proto.strict.v1.LockServiceGrpc;
-import io.dotkv.replication.grpc.PipelineCheck;
-import io.dotkv.replication.strict.grpc.StrictGrpcService;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.security.AccessTable.AccessRule;
 import io.dotkv.security.AuditTrail.CallInfo;
+import io.dotkv.server.CallChain;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.limits.IncomingRequests;
 import io.dotkv.server.limits.RequestSize;
@@ -28,14 +23,15 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call under access control. The caller is checked before the request is read, and the keys before the handler gets
- * it. A stream or a waiting {@code Lock} is checked again each second and with each new policy, so that it ends with
- * its role or token. To the handler, a call that is denied looks cancelled.
+ * One gRPC call under access control. Its caller is authenticated before the request is read, and its bytes count for
+ * its user. The rest of a client's call is checked by the wrappers of the client API. Any other call is limited and
+ * audited here, and a stream is checked again each second and with each new policy, so that it ends with its role or
+ * token. To the handler, a call that is denied looks cancelled.
  *
  * <p>Threading: requests come on the event loop, answers and rechecks on any thread.
  */
@@ -55,15 +51,12 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final AccessRule<Q> rule;
     private final OpenConnection connection;
     private final @Nullable String authorization;
-    private final boolean isPipeline;
-    private final boolean isLock;
-    private final PipelineDrain drain = new PipelineDrain();
+    private final boolean isOfClient;
     private final AtomicInteger stalledSeconds = new AtomicInteger();
-    private volatile Caller caller = Caller.ANONYMOUS;
+    private volatile Principal login = Principal.ANONYMOUS;
     private volatile @Nullable UserQuota quota;
     private volatile @Nullable Q request;
     private volatile boolean waitsForClient;
-    private volatile boolean hasBegun;
     private volatile boolean isDenied;
     private volatile boolean isClosed;
     private volatile Status status = Status.CANCELLED;
@@ -76,14 +69,15 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         this.rule = rule;
         this.authorization = authorization;
         connection = Objects.requireNonNull(call.getAttributes().get(OpenConnection.KEY));
-        isPipeline = rpc().equals(ReplicationServiceGrpc.getPipelineMethod().getFullMethodName());
-        isLock = rpc().equals(LockServiceGrpc.getLockMethod().getFullMethodName());
+        isOfClient = CallChain.isForClients(getMethodDescriptor().getServiceName());
     }
 
     Listener<Q> start(Metadata headers, ServerCallHandler<Q, R> next) {
         try {
-            authenticate();
-            if (caller.kind() != Caller.Kind.NODE && !isExempt()) {
+            login = control.login(connection, authorization);
+            Caller caller = caller();
+            requireLevel(caller);
+            if (caller.kind() != Caller.Kind.NODE && !control.isExempt(caller)) {
                 quota = control.quotaOf(caller.user());
                 count(getMethodDescriptor().getType().clientSendsOneMessage() ? CALL_BYTES : STREAM_BYTES);
                 requireRoom(Code.RESOURCE_EXHAUSTED);
@@ -94,59 +88,43 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             return new Listener<>() {};
         }
         waitForClient(getMethodDescriptor().getType().clientSendsOneMessage());
-        Context context = Context.current()
-                .withValues(
-                        Caller.KEY,
-                        caller,
-                        PipelineCheck.KEY,
-                        this::refusalOf,
-                        StrictGrpcService.USER,
-                        caller.user().getName());
+        Context context = Context.current().withValue(Login.KEY, login);
         return new RequestListener(Contexts.interceptCall(context, this, headers, next));
     }
 
-    private void authenticate() {
-        caller = control.identify(connection, authorization);
-        if (caller.kind() != Caller.Kind.ANONYMOUS || isExempt()) {
-            connection.trust();
-        }
-        if (!isExempt()) {
+    private Caller caller() {
+        return Login.callerOf(login);
+    }
+
+    private void requireLevel(Caller caller) {
+        if (!control.isExempt(caller)) {
             caller.require(rule.level(), null);
         }
     }
 
-    private boolean isExempt() {
-        return caller.kind() == Caller.Kind.ANONYMOUS && control.isOpen();
-    }
-
-    private KeyCheck authorize(Q message) {
-        KeyCheck check = new KeyCheck(caller);
-        if (!isExempt()) {
-            rule.check().accept(message, check);
+    /** A node speaks only under the name of its certificate. */
+    private void requireSender(Caller caller, @Nullable Q message) {
+        Function<Q, String> sender = rule.sender();
+        if (sender != null
+                && message != null
+                && !control.isExempt(caller)
+                && !caller.user().getName().equals(sender.apply(message))) {
+            throw new DeniedException(
+                    Code.PERMISSION_DENIED,
+                    "WRONG_NODE",
+                    "The certificate is that of " + caller + ", and the message names another sender.");
         }
-        return check;
     }
 
     private void admit(Q message) {
-        KeyCheck check = authorize(message);
-        UserQuota own = quota;
-        if (own != null) {
-            own.takeRequests(caller.user(), check.weight(), System.nanoTime());
-        }
-        control.audit().writes(this::info, check.written());
-    }
-
-    @SuppressWarnings("unchecked") // Only the handler of a pipeline asks.
-    private Optional<com.google.rpc.Status> refusalOf(PipelineRequest operation) {
         try {
-            if (caller.kind() == Caller.Kind.ANONYMOUS) {
-                authenticate();
+            requireSender(caller(), message);
+            UserQuota own = quota;
+            if (own != null) {
+                own.takeRequests(caller().user(), 1, System.nanoTime());
             }
-            admit((Q) operation);
-            return Optional.empty();
         } catch (DeniedException denial) {
-            control.audit().denied(info(), denial.reason(), denial.getMessage());
-            return Optional.of(denial.status());
+            deny(denial);
         }
     }
 
@@ -155,30 +133,29 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         // A watch ends by itself when its consumer is slow.
         boolean isUnread = !getMethodDescriptor().getType().clientSendsOneMessage() && !isReady();
         if ((waitsForClient || isUnread)
-                && caller.kind() != Caller.Kind.NODE
+                && caller().kind() != Caller.Kind.NODE
                 && stalledSeconds.incrementAndGet() > STALL_SECONDS) {
             connection.abort();
         }
     }
 
-    /** Ends the call if its caller could not begin it now. */
+    /** Ends a stream if its caller could not begin it now. */
     void recheck() {
-        // Other unary calls do not wait. They are checked once more when their request is complete.
-        if (isClosed || (getMethodDescriptor().getType().serverSendsOneMessage() && !isLock)) {
-            return;
+        // Unary calls do not wait. They are checked once more when their request is complete.
+        if (!isClosed && !getMethodDescriptor().getType().serverSendsOneMessage()) {
+            checkAgain();
         }
+    }
+
+    private void checkAgain() {
         try {
-            authenticate();
-            Q first = request;
-            if (first != null) {
-                var _ = authorize(first);
+            if (!isOfClient && login instanceof Login known) {
+                Caller caller = known.current();
+                requireLevel(caller);
+                requireSender(caller, request);
             }
         } catch (DeniedException denial) {
-            if (isPipeline) {
-                drain.stop(denial).ifPresent(this::deny);
-            } else {
-                deny(denial);
-            }
+            deny(denial);
         }
     }
 
@@ -190,7 +167,9 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private void received(long more) {
         count(more);
         try {
-            requireRoom(isPipeline ? Code.ABORTED : Code.RESOURCE_EXHAUSTED);
+            // Of a client's stream, earlier requests may have been applied.
+            boolean hasBegun = isOfClient && !getMethodDescriptor().getType().clientSendsOneMessage();
+            requireRoom(hasBegun ? Code.ABORTED : Code.RESOURCE_EXHAUSTED);
         } catch (DeniedException denial) {
             deny(denial);
         }
@@ -211,16 +190,14 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private synchronized void requireRoom(Code code) {
         UserQuota own = quota;
         if (own != null) {
-            own.requireRoom(caller.user(), bytes, code);
+            own.requireRoom(caller().user(), bytes, code);
         }
     }
 
     private synchronized void deny(DeniedException denial) {
         if (!isClosed) {
             control.audit().denied(info(), denial.reason(), denial.getMessage());
-            // A lock may have been granted at this moment. It is free again when its lease ends.
-            StatusRuntimeException failure = StatusProto.toStatusRuntimeException(
-                    isLock && hasBegun ? denial.statusWithoutOutcome() : denial.status());
+            StatusRuntimeException failure = StatusProto.toStatusRuntimeException(denial.status());
             isDenied = true;
             close(failure.getStatus(), Objects.requireNonNull(failure.getTrailers()));
         }
@@ -230,25 +207,23 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     synchronized void ended() {
         countOnly(0);
         isOver = true;
-        if (isDenied) {
+        if (isDenied || isOfClient) {
             return;
         }
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
             control.audit().denied(info(), "INVALID_TOKEN", status.getDescription());
         } else if (rule.level() == AccessLevel.ADMIN
-                || (rule.level() == AccessLevel.OPERATE
-                        && (caller.kind() == Caller.Kind.USER || rpc().startsWith(BackupServiceGrpc.SERVICE_NAME)))
+                || (rule.level() == AccessLevel.OPERATE && caller().kind() == Caller.Kind.USER)
                 || (request instanceof JoinRequest join && control.knows(join.getToken()))) {
             control.audit().called(info(), request, status.getCode().name());
         }
     }
 
-    private String rpc() {
-        return getMethodDescriptor().getFullMethodName();
-    }
-
     private CallInfo info() {
-        return new CallInfo(caller, connection.from(), rpc());
+        return new CallInfo(
+                caller(),
+                connection.from().toString().replaceFirst("^/", ""),
+                getMethodDescriptor().getFullMethodName());
     }
 
     @Override
@@ -259,23 +234,14 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The filtered answer has the type of the answer.
     public synchronized void sendMessage(R message) {
         stalledSeconds.set(0);
-        if (isLock) {
-            recheck();
-        }
+
         if (quota != null && getMethodDescriptor().getType().serverSendsOneMessage()) {
             countAnswer(((Message) message).getSerializedSize());
         }
         if (!isClosed) {
-            super.sendMessage(
-                    message instanceof WatchResponse changes && !isExempt()
-                            ? (R) new KeyCheck(caller).readable(changes)
-                            : message);
-        }
-        if (isPipeline) {
-            drain.answered().ifPresent(this::deny);
+            super.sendMessage(message);
         }
     }
 
@@ -317,7 +283,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         @Override
         public void onMessage(Q message) {
             if (getMethodDescriptor().getType().clientSendsOneMessage()) {
-                request = message;
+                request = isOfClient ? null : message;
                 // The most that a small request can take when it is parsed. A caller can keep it by not ending the
                 // call.
                 parsedBytes = quota == null
@@ -328,34 +294,24 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             } else {
                 countOnly(STREAM_BYTES);
             }
-            try {
-                if (!isPipeline) {
-                    admit(message);
-                }
-            } catch (DeniedException denial) {
-                deny(denial);
+            if (!isOfClient) {
+                admit(message);
             }
-            if (!isDenied && (!isPipeline || drain.begin())) {
+            if (!isDenied) {
                 super.onMessage(message);
             }
         }
 
         @Override
         public void onHalfClose() {
-            try {
-                // A caller must not keep a role by sending its request slowly.
-                Q first = request;
-                if (first != null && stalledSeconds.get() > 0) {
-                    authenticate();
-                    var _ = authorize(first);
-                }
-            } catch (DeniedException denial) {
-                deny(denial);
+            // A caller must not keep a role by sending its request slowly.
+            if (stalledSeconds.get() > 0) {
+                checkAgain();
             }
             if (!isDenied) {
                 waitForClient(isClosed);
                 count(getMethodDescriptor().getType().serverSendsOneMessage() ? -parsedBytes : 0);
-                hasBegun = true;
+
                 super.onHalfClose();
             }
         }

@@ -3,8 +3,11 @@ package io.dotkv.security;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.proto.security.v1.Protection;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.security.policy.PolicyRegister;
 import io.dotkv.server.Guard;
+import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.limits.RequestSize;
 import io.dotkv.tls.CertificateAuthority;
 import io.dotkv.tls.NodeCertificates;
@@ -27,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +113,10 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         control = Optional.of(checks);
         everySecond(() -> closeIfEnabled(markIn(data)));
         everySecond(checks::tick);
-        register.onChange(() -> timer.execute(logged(checks::recheck)));
+        register.onChange(() -> {
+            checks.nextRound();
+            timer.execute(logged(checks::recheck));
+        });
         everySecond(revoked::save);
         everySecond(own::reload);
         jwt.ifPresent(verifier -> everySecond(verifier::reload));
@@ -148,6 +155,38 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     /** Applies the policy of this cluster from now on. */
     public void follow(Cluster cluster) {
         register.follow(cluster);
+    }
+
+    /**
+     * Authenticates a client of any protocol, or refuses with a {@link DeniedException}.
+     *
+     * @param authorization {@code Bearer TOKEN}; without it, the certificate of the connection counts
+     */
+    public Principal login(OpenConnection connection, @Nullable String authorization) {
+        return control.<Principal>map(checks -> checks.login(connection, authorization))
+                .orElse(Principal.ANONYMOUS);
+    }
+
+    /** The client of the present gRPC call of a {@linkplain #guard guarded} service. */
+    public static Principal caller() {
+        return Login.KEY.get();
+    }
+
+    /** Denies the operations for which their caller lacks a role. */
+    public ClientApi authorized(ClientApi next) {
+        return control.<ClientApi>map(checks -> new AuthorizedApi(checks, next)).orElse(next);
+    }
+
+    /** Denies the operations that exceed the rate of their user. */
+    public ClientApi rateLimited(ClientApi next) {
+        return control.<ClientApi>map(checks -> new RateLimitedApi(checks, next))
+                .orElse(next);
+    }
+
+    /** Writes operations into the audit log. */
+    public ClientApi audited(ClientApi next) {
+        return control.<ClientApi>map(checks -> new AuditedApi(checks.audit(), next))
+                .orElse(next);
     }
 
     @Override

@@ -76,7 +76,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
 
     @Override
     public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> out) {
-        Caller caller = Caller.KEY.get();
+        Caller caller = Login.callerOf(Login.KEY.get());
         out.onNext(WhoAmIResponse.newBuilder()
                 .setCaller(caller.toString())
                 .addAllGrants(caller.user().getGrantsList())
@@ -122,7 +122,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         answer(out, () -> {
             require(certificates.isPresent(), "this node runs without --certs, and so without users");
             // An open node lets strangers call this rpc. They must not leave a user behind.
-            Caller.KEY.get().require(AccessLevel.ADMIN, null);
+            Login.callerOf(Login.KEY.get()).require(AccessLevel.ADMIN, null);
             if (request.getChangesList().stream()
                     .anyMatch(change -> change.getCreateToken().getUses() != 0)) {
                 requireAuthority();

@@ -1,7 +1,8 @@
 /**
- * Authentication, authorization, limits of users and the audit log of a node.
- * {@link io.dotkv.security.NodeSecurity} puts them together. Each call is a {@code GuardedCall}: the
- * {@code Authenticator} finds its {@code Caller}, and the {@code AccessTable} says what that needs.
+ * Authentication, authorization, limits of users and the audit log of a node. {@link io.dotkv.security.NodeSecurity}
+ * puts them together. The {@code Authenticator} finds the {@code Caller} of a {@code Login}. {@code AuthorizedApi},
+ * {@code RateLimitedApi} and {@code AuditedApi} wrap the client API, for all protocols. Each gRPC call is a
+ * {@code GuardedCall}, with its line in the {@code AccessTable}.
  */
 @NullMarked
 package io.dotkv.security;

@@ -2,13 +2,17 @@ package io.dotkv.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.proto.replication.v1.ScanRequest;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.User;
-import io.dotkv.tls.DeniedException;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Portion;
+import io.dotkv.storage.api.ScanRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class KeyCheckTest {
@@ -16,13 +20,16 @@ final class KeyCheckTest {
         User reader = User.newBuilder()
                 .addGrants(Grant.newBuilder().setRole(Role.READ).setPrefix(granted))
                 .build();
-        try {
-            new KeyCheck(new Caller(Caller.Kind.USER, reader))
-                    .scan(ScanRequest.newBuilder().setStart(start).setEnd(end).build());
-            return true;
-        } catch (DeniedException denied) {
-            return false;
-        }
+        Operation.Scan scan = new Operation.Scan(
+                Bytes.EMPTY,
+                Optional.empty(),
+                1,
+                Consistency.ONE,
+                Portion.WHOLE,
+                false,
+                0,
+                new ScanRange(Bytes.utf8(start), Bytes.utf8(end), false));
+        return scan.access().stream().allMatch(new Caller(Caller.Kind.USER, reader)::has);
     }
 
     /** All texts up to a length, of three neighbouring characters. */

@@ -17,6 +17,7 @@ import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the order of all interceptors of a server. A call passes them from the top down:
@@ -27,12 +28,12 @@ import java.util.Set;
  *   <li>the {@link Guard}: nothing that follows works for a caller that is denied;
  *   <li>for clients {@link HeldCalls} and {@link ReflectingClients}, for nodes {@link PeerCalls};
  *   <li>the {@link IdentityCheck};
- *   <li>tracing, and for clients metrics;
+ *   <li>for nodes tracing; the client API has wrappers of its own;
  *   <li>those of the service alone.
  * </ol>
  */
-final class CallChain {
-    static final Set<String> FOR_CLIENTS = Set.of(
+public final class CallChain {
+    private static final Set<String> FOR_CLIENTS = Set.of(
             ReplicationServiceGrpc.SERVICE_NAME,
             StrictServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME,
@@ -54,19 +55,22 @@ final class CallChain {
         this.observers = observers;
     }
 
+    /** Whether the calls of a service are those of clients. Each of them is an operation of the client API. */
+    public static boolean isForClients(@Nullable String service) {
+        return service != null && FOR_CLIENTS.contains(service);
+    }
+
     ServerServiceDefinition of(LayerService layer) {
         String name = layer.name();
-        boolean isForClients = FOR_CLIENTS.contains(name);
+        boolean isForClients = isForClients(name);
         List<ServerInterceptor> chain = new ArrayList<>();
         chain.addAll(isForClients ? List.of(held, reflecting) : List.of(new PeerCalls()));
         chain.add(new IdentityCheck(layer.self()));
         // Reading a trace would add spans to it.
-        if (!name.equals(NodeServiceGrpc.SERVICE_NAME)) {
+        if (!isForClients && !name.equals(NodeServiceGrpc.SERVICE_NAME)) {
             chain.addAll(observers.tracing());
         }
-        if (isForClients) {
-            chain.addAll(observers.metrics().apply(name));
-        }
+
         chain.addAll(layer.own());
         return guarded(layer.service(), chain);
     }

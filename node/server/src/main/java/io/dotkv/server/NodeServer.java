@@ -139,7 +139,7 @@ public final class NodeServer {
         serving = now;
         ServingStatus status = now ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
-        names.stream().filter(CallChain.FOR_CLIENTS::contains).forEach(name -> health.setStatus(name, status));
+        names.stream().filter(CallChain::isForClients).forEach(name -> health.setStatus(name, status));
     }
 
     /** Reports NOT_SERVING from now on, whatever is said later. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.NodeIdentity;
-import io.dotkv.proto.replication.v1.GetRequest;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.storage.v1.DescribeRequest;
+import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -28,7 +28,7 @@ class CallChainTest {
     @Test
     void theGuardComesBeforeObserversAndTheServicesOwnInterceptorsLast() throws Exception {
         callMeantFor(N1, "UNIMPLEMENTED");
-        assertThat(passed).containsExactly("guard", "tracing", "metrics", "outer", "inner");
+        assertThat(passed).containsExactly("guard", "tracing", "outer", "inner");
     }
 
     @Test
@@ -45,19 +45,18 @@ class CallChainTest {
             }
         };
         LayerService service = LayerService.of(
-                new ReplicationServiceGrpc.ReplicationServiceImplBase() {}, () -> N1, noting("outer"), noting("inner"));
-        CallObservers observers =
-                new CallObservers(List.of(), List.of(noting("tracing")), _ -> List.of(noting("metrics")));
+                new StorageServiceGrpc.StorageServiceImplBase() {}, () -> N1, noting("outer"), noting("inner"));
+        CallObservers observers = new CallObservers(List.of(), List.of(noting("tracing")));
         try (EventLoops loops = new EventLoops(1);
                 PeerChannels channels = new PeerChannels(loops, WireCompression.NONE, guard)) {
             NodeServer server = new NodeServer(
                     OpenGuard.onLoopback(WireCompression.NONE), loops, guard, List.of(service), observers);
             server.start();
             try {
-                var stub = ReplicationServiceGrpc.newBlockingStub(
+                var stub = StorageServiceGrpc.newBlockingStub(
                                 channels.to(meant, "127.0.0.1:" + server.port(), Identification.BY_HEADERS))
                         .withDeadlineAfter(60, TimeUnit.SECONDS);
-                assertThatThrownBy(() -> stub.get(GetRequest.getDefaultInstance()))
+                assertThatThrownBy(() -> stub.describe(DescribeRequest.getDefaultInstance()))
                         .hasMessageStartingWith(status);
             } finally {
                 server.stop(0);

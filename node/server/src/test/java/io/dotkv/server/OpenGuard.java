@@ -32,7 +32,7 @@ class OpenGuard implements Guard {
                 Stream.of(services)
                         .map(service -> LayerService.of(service, () -> NodeIdentity.UNKNOWN))
                         .toList(),
-                new CallObservers(List.of(), List.of(), _ -> List.of()));
+                new CallObservers(List.of(), List.of()));
     }
 
     @Override

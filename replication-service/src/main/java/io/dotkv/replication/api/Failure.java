@@ -14,12 +14,72 @@ import java.util.Optional;
  */
 public record Failure(Reason reason, String message, Detail detail) {
 
+    /** For an operation that has ended with an exception. */
+    public static final Failure INTERNAL = new Failure(
+            Reason.INTERNAL,
+            "Internal error of this node; the outcome of the operation is unknown. See the node's log.");
+
     public Failure(Reason reason, String message) {
         this(reason, message, None.NONE);
     }
 
     public Failure with(Detail other) {
         return new Failure(reason, message, other);
+    }
+
+    /** The reason as clients are told it. */
+    public String name() {
+        return detail instanceof Denial denial ? denial.name() : reason.name();
+    }
+
+    public Code code() {
+        return switch (reason) {
+            case INVALID_REQUEST, MALFORMED_TOKEN, MISPLACED_TOKEN -> Code.INVALID_ARGUMENT;
+            case FOREIGN_TOKEN,
+                    CONTEXT_FROM_NOWHERE,
+                    TOO_MANY_SIBLINGS,
+                    CHANGE_IMPOSSIBLE,
+                    CONDITION_FAILED,
+                    LEASE_NOT_FOUND,
+                    NO_HISTORY,
+                    UNKNOWN_TYPE,
+                    NO_CLUSTER,
+                    LEVEL_IMPOSSIBLE,
+                    ANSWER_TOO_LARGE,
+                    NOT_TEXT -> Code.FAILED_PRECONDITION;
+            case TOO_FEW_REPLICAS, REFUSED_BY_REPLICAS, STOPPING, LAYOUT_CHANGED -> Code.UNAVAILABLE;
+            case FOREIGN_GROUP, DENIED -> detail instanceof Denial denial ? denial.code() : Code.PERMISSION_DENIED;
+            case OVERLOADED -> Code.RESOURCE_EXHAUSTED;
+            case DEADLINE -> Code.DEADLINE_EXCEEDED;
+            case LEVEL_LOST -> Code.ABORTED;
+            case INTERNAL -> Code.INTERNAL;
+        };
+    }
+
+    /** After how long a retry makes sense; 0 when none does, or when more time is what it takes. */
+    public long retryMillis() {
+        if (detail instanceof Denial denial) {
+            return denial.retryMillis();
+        }
+        if (reason == Reason.LAYOUT_CHANGED || reason == Reason.OVERLOADED) {
+            return 200;
+        }
+        return code() == Code.UNAVAILABLE || code() == Code.ABORTED ? 1000 : 0;
+    }
+
+    /**
+     * The classes of failures, which logs and traces show and each protocol maps to its own. gRPC has the same names.
+     */
+    public enum Code {
+        INVALID_ARGUMENT,
+        FAILED_PRECONDITION,
+        UNAUTHENTICATED,
+        PERMISSION_DENIED,
+        RESOURCE_EXHAUSTED,
+        UNAVAILABLE,
+        DEADLINE_EXCEEDED,
+        ABORTED,
+        INTERNAL
     }
 
     /** What is known of a failure beside its reason. */
@@ -38,6 +98,18 @@ public record Failure(Reason reason, String message, Detail detail) {
      * @param dot its event, when one is known to have been assigned
      */
     public record Progress(int required, List<NodeId> acknowledgedBy, Optional<Dot> dot) implements Detail {}
+
+    /** The values of a key whose condition has failed; empty if they could not be read, or find no room. */
+    public record Current(Optional<PlainValues> values) implements Detail {}
+
+    /** The invalid fields of a request. */
+    public record Violations(List<Violation> fields) implements Detail {}
+
+    /** What is wrong with one field. */
+    public record Violation(String field, String description) {}
+
+    /** Why access control has refused an operation, such as {@code ROLE_MISSING}. */
+    public record Denial(Code code, String name, long retryMillis) implements Detail {}
 
     /** The kinds of failure. Their names are part of the API: they never change. */
     public enum Reason {
@@ -87,6 +159,8 @@ public record Failure(Reason reason, String message, Detail detail) {
         DEADLINE,
         /** Sent, and the level cannot be reached any more. */
         LEVEL_LOST,
+        /** Access control has refused it. Clients are told the name of the {@link Denial} instead. */
+        DENIED,
         /** Something that should not happen; the node's log has the details. */
         INTERNAL
     }

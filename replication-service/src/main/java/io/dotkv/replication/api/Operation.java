@@ -2,22 +2,61 @@ package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.ScanRange;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** An operation that a client can request. Deadlines are monotonic nanoseconds of this process. */
-public sealed interface Operation {
-    /** How many replicas must take part. */
-    Consistency level();
+/**
+ * Something that a client can ask. Deadlines are monotonic nanoseconds of this process. Those on plain keys and data
+ * types are declared here.
+ *
+ * @param <R> the value of its {@link Result}
+ */
+public sealed interface Operation<R>
+        permits Operation.Write,
+                Operation.Read,
+                Operation.ReadContent,
+                Operation.Scan,
+                Operation.Explain,
+                Operation.Session,
+                Operation.Invalid,
+                BatchOperation,
+                StrictOperation,
+                LockOperation,
+                FeedOperation,
+                AdminOperation,
+                BackupOperation {
 
-    /** When it is given up. */
-    long deadlineNanos();
+    /** All that it reads, writes or administers. Its result tells nothing about anything else. */
+    List<Access> access();
 
-    /** About how much memory it holds while it is in flight, beside what is read. */
-    default long sizeBytes() {
-        return 0;
+    /** Whether it waits or streams for as long as its client likes, and so can outlive the client's roles. */
+    default boolean lasts() {
+        return false;
+    }
+
+    /** Names a write for retries; empty if nothing does. */
+    default String requestId() {
+        return "";
+    }
+
+    /** An operation that is sent to replicas at a level of consistency. */
+    sealed interface Coordinated {
+
+        /** How many replicas must take part. */
+        Consistency level();
+
+        /** When it is given up. */
+        long deadlineNanos();
+
+        /** About how much memory it holds while it is in flight, beside what is read. */
+        default long sizeBytes() {
+            return 0;
+        }
     }
 
     /**
@@ -33,7 +72,7 @@ public sealed interface Operation {
             String requestId,
             long deadlineNanos,
             boolean isSloppy)
-            implements Operation {
+            implements Operation<AppliedWrite>, Coordinated {
         /** A write that only replicas take. */
         public Write(
                 Key key, Mutation<ContextToken> mutation, Consistency level, String requestId, long deadlineNanos) {
@@ -56,6 +95,16 @@ public sealed interface Operation {
             return new Write(key, mutation, level, requestId, deadlineNanos, sloppy);
         }
 
+        /** Whether it is applied only if the values of the key are as it expects. */
+        public boolean isConditional() {
+            return mutation instanceof Mutation.Replace && mutation.dependsOnState();
+        }
+
+        @Override
+        public List<Access> access() {
+            return List.of((isConditional() ? Role.READ_WRITE : Role.WRITE).on(key.bytes()));
+        }
+
         /** {@code put}, {@code delete} or {@code update}. */
         public String verb() {
             return switch (mutation) {
@@ -71,7 +120,7 @@ public sealed interface Operation {
     }
 
     /**
-     * A read of one key.
+     * A read of the plain values of one key.
      *
      * @param session the context of an earlier answer: the answer of this read reflects all that it covers
      * @param monotonic whether what is answered is made sure to be on a majority of the replicas first, so that later
@@ -85,7 +134,7 @@ public sealed interface Operation {
             boolean monotonic,
             Portion portion,
             long deadlineNanos)
-            implements Operation {
+            implements Operation<PlainValues>, Coordinated {
         /** A read of all values, whatever their size. */
         public Read(Key key, Consistency level, Optional<ContextToken> session, boolean monotonic, long deadlineNanos) {
             this(key, level, session, monotonic, Portion.WHOLE, deadlineNanos);
@@ -101,6 +150,20 @@ public sealed interface Operation {
             boolean isLess = level == Consistency.LOCAL_QUORUM
                     || level.required(replicas) < Consistency.QUORUM.required(replicas);
             return monotonic && isLess ? Consistency.QUORUM : level;
+        }
+
+        @Override
+        public List<Access> access() {
+            return List.of(Role.READ.on(key.bytes()));
+        }
+    }
+
+    /** A read of everything under a key: its plain values and its data types. */
+    record ReadContent(Read read) implements Operation<KeyContent> {
+
+        @Override
+        public List<Access> access() {
+            return read.access();
         }
     }
 
@@ -123,7 +186,7 @@ public sealed interface Operation {
             boolean withContent,
             long deadlineNanos,
             ScanRange range)
-            implements Operation {
+            implements Operation<ScanPage>, Coordinated {
         /** An ascending scan without bounds. */
         public Scan(
                 Bytes prefix,
@@ -153,5 +216,60 @@ public sealed interface Operation {
         public int maxBytes() {
             return (int) portion.bytes();
         }
+
+        /** All its keys have its prefix, and the prefix that its bounds enclose. */
+        @Override
+        public List<Access> access() {
+            Bytes enclosed = enclosedPrefix(range.start().array(), range.end().array());
+            return List.of(Role.READ.on(enclosed.length() > prefix.length() ? enclosed : prefix));
+        }
+
+        /**
+         * What all keys from start to before end begin with. From a/ to a0 that is a/, since a0 is the first key after.
+         */
+        private static Bytes enclosedPrefix(byte[] start, byte[] end) {
+            int common = Arrays.mismatch(start, end);
+            if (common < 0) {
+                return Bytes.wrap(start);
+            }
+            boolean endsAtSuccessor = common == end.length - 1
+                    && common < start.length
+                    && Byte.toUnsignedInt(end[common]) == Byte.toUnsignedInt(start[common]) + 1;
+            return Bytes.wrap(Arrays.copyOf(start, endsAtSuccessor ? common + 1 : common));
+        }
     }
+
+    /** Tells what each replica has of a key, and why. */
+    record Explain(Key key) implements Operation<KeyExplanation> {
+
+        @Override
+        public List<Access> access() {
+            return List.of(Role.READ.on(key.bytes()));
+        }
+    }
+
+    /**
+     * Stands for a connection or stream that carries many operations. It does nothing, and ends only by failing, when
+     * the credentials of its client are valid no more.
+     */
+    record Session() implements Operation<Boolean> {
+
+        @Override
+        public List<Access> access() {
+            return List.of();
+        }
+
+        @Override
+        public boolean lasts() {
+            return true;
+        }
+    }
+
+    /**
+     * A request that breaks the rules of its protocol. It is denied, limited, audited and counted like any other, and
+     * is then refused.
+     *
+     * @param access what it names, as far as that can be told
+     */
+    record Invalid<R>(Failure failure, List<Access> access) implements Operation<R> {}
 }

@@ -20,6 +20,9 @@ public record Portion(long bytes, Set<Dot> dots, boolean mayOmit) {
     /** The largest message between two processes, and so the most that anybody takes. */
     public static final int MOST_BYTES = 64 << 20;
 
+    /** What gRPC clients take unless they are told otherwise. */
+    public static final int USUAL_BYTES = 4 << 20;
+
     /** All values, whatever their size. */
     public static final Portion WHOLE = new Portion(MOST_BYTES, Set.of());
 

@@ -3,7 +3,8 @@ package io.dotkv.replication.api;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The replication layer: reads and writes of the whole cluster, at a level of consistency that each request chooses.
+ * Reads and writes of plain keys in the whole cluster, at a level of consistency that each request chooses. It is for
+ * the node itself, and reaches internal rows too. Clients come through the {@link ClientApi}.
  *
  * <p>Calls never block and may be made from any thread. Every call ends by its deadline, but for scrubs, which have
  * none, with a value that says how: a stage never completes exceptionally. Answers arrive on whatever thread brought

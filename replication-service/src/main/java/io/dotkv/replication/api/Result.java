@@ -1,9 +1,12 @@
 package io.dotkv.replication.api;
 
+import com.google.common.base.Throwables;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** How an operation ended: it is done, it was not applied, or nobody knows. */
 public sealed interface Result<T> {
@@ -47,6 +50,18 @@ public sealed interface Result<T> {
         return switch (this) {
             case Done<T>(T value) -> value;
             case Failed<T> failed -> throw new IllegalStateException(failed.toString());
+        };
+    }
+
+    /** How a stage has ended, for logs and traces: {@code OK}, {@code CANCELLED}, or the code of its failure. */
+    static String statusOf(@Nullable Result<?> result, @Nullable Throwable error) {
+        return switch (result) {
+            case Done<?> _ -> "OK";
+            case Failed<?> failed -> failed.failure().code().name();
+            case null ->
+                Throwables.getRootCause(Objects.requireNonNull(error)) instanceof CancellationException
+                        ? "CANCELLED"
+                        : Failure.Code.INTERNAL.name();
         };
     }
 

@@ -6,7 +6,12 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.BackupOperation.Restored;
+import io.dotkv.replication.api.BackupOperation.Source;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.FailureMessages;
@@ -44,20 +49,6 @@ public final class Backups {
     private final RowRestorer rows;
     private final GroupRestorer groups;
 
-    /**
-     * A cluster as its backups record it.
-     *
-     * @param tokenBound above its fencing tokens
-     */
-    public record Source(String clusterId, int partitions, long tokenBound) {}
-
-    /**
-     * The result of restoring some rows.
-     *
-     * @param doneUpTo the rows up to this key need not be sent
-     */
-    public record Restored(List<RestoreResult> rows, Bytes doneUpTo) {}
-
     public Backups(RequestPorts port, StrictKeys keys) {
         this.port = port;
         this.keys = keys;
@@ -83,7 +74,7 @@ public final class Backups {
      *
      * @param attempt selects the preferred replica
      */
-    public CompletionStage<Result<SnapshotReader.End>> snapshot(
+    public CompletionStage<Result<BackupOperation.Snapshot>> snapshot(
             String clusterId, int partition, int attempt, Function<List<KeyedRow>, CompletionStage<?>> taker) {
         return Result.then(
                 topologyOf(clusterId),

@@ -6,6 +6,8 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.Sequences;
 import io.dotkv.replication.strict.StrictKeys;

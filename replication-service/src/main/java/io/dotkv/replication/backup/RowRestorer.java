@@ -14,6 +14,8 @@ import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.PendingRead;

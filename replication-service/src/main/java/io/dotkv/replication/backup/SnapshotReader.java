@@ -2,9 +2,9 @@ package io.dotkv.replication.backup;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.replication.api.BackupOperation.Snapshot;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -50,9 +50,6 @@ public final class SnapshotReader {
     private final long startMillis;
     private volatile @Nullable PullMessage last;
 
-    /** A complete snapshot, which has what was acknowledged before this wall time. */
-    public record End(NodeId node, long wallMillis, DotSet clock) {}
-
     private record Voter(ReplicaClient replica, DotSet clock) {}
 
     SnapshotReader(
@@ -71,7 +68,7 @@ public final class SnapshotReader {
         Collections.rotate(replicas, attempt);
     }
 
-    CompletionStage<Result<End>> start() {
+    CompletionStage<Result<Snapshot>> start() {
         return voters().thenCompose(voters -> voters.size() < Consistency.QUORUM.required(replicas.size())
                 ? unavailable("only " + voters.size() + " of its " + replicas.size() + " replicas answer and vote")
                 : choose(voters, voters.stream().map(Voter::clock).reduce(DotSet.EMPTY, DotSet::union), POLLS));
@@ -97,7 +94,7 @@ public final class SnapshotReader {
                         : Stream.empty());
     }
 
-    private CompletionStage<Result<End>> choose(List<Voter> voters, DotSet required, int polls) {
+    private CompletionStage<Result<Snapshot>> choose(List<Voter> voters, DotSet required, int polls) {
         for (Voter voter : voters) {
             if (voter.clock.containsAll(required)) {
                 return pull(voter.replica, required);
@@ -111,7 +108,7 @@ public final class SnapshotReader {
         return pause.thenCompose(over -> voters()).thenCompose(again -> choose(again, required, polls - 1));
     }
 
-    private CompletionStage<Result<End>> pull(ReplicaClient replica, DotSet required) {
+    private CompletionStage<Result<Snapshot>> pull(ReplicaClient replica, DotSet required) {
         return replica.storage()
                 .pull(Requests.Pull.ofBackup(topology.placement(), partition), this::take)
                 .thenCompose(outcome -> {
@@ -125,7 +122,7 @@ public final class SnapshotReader {
                                     && end.full()
                                     && end.voting()
                                     && end.clock().containsAll(required)
-                            ? Result.done(new End(replica.node(), startMillis, end.clock()))
+                            ? Result.done(new Snapshot(replica.node(), startMillis, end.clock()))
                             : unavailable(replica.node() + " has sent no complete snapshot");
                 });
     }
@@ -153,7 +150,7 @@ public final class SnapshotReader {
                         && !key.bytes().startsWith(KeySpace.RECEIPTS.prefix()));
     }
 
-    private CompletionStage<Result<End>> unavailable(String why) {
+    private CompletionStage<Result<Snapshot>> unavailable(String why) {
         return Result.refused(new Failure(
                 Failure.Reason.TOO_FEW_REPLICAS,
                 "Partition " + partition + " cannot be backed up at present: " + why + "."));

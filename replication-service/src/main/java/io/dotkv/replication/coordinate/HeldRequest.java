@@ -19,7 +19,7 @@ public final class HeldRequest<T> extends Timers.Alarm {
     public static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final Operation request;
+    private final Operation.Coordinated request;
     private final Topology topology;
     private final Function<Topology, CompletionStage<T>> begin;
     private final RequestPorts port;
@@ -29,7 +29,7 @@ public final class HeldRequest<T> extends Timers.Alarm {
     private final Span waiting = parent.child("wait for replicas");
 
     private HeldRequest(
-            Operation request,
+            Operation.Coordinated request,
             Topology topology,
             Function<Topology, CompletionStage<T>> begin,
             RequestPorts port,
@@ -48,7 +48,10 @@ public final class HeldRequest<T> extends Timers.Alarm {
      * @param begin begins the request on the newest topology
      */
     public static <T> CompletionStage<T> hold(
-            Operation request, Topology topology, Function<Topology, CompletionStage<T>> begin, RequestPorts port) {
+            Operation.Coordinated request,
+            Topology topology,
+            Function<Topology, CompletionStage<T>> begin,
+            RequestPorts port) {
         long nowNanos = port.clock().monotonicNanos();
         HeldRequest<T> held = new HeldRequest<>(request, topology, begin, port, nowNanos);
         port.timers().set(held, nowNanos + LOOK_NANOS);

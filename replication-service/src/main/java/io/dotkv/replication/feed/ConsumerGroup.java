@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.replication.api.GroupUser;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.Transaction;

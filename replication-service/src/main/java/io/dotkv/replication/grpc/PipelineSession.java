@@ -1,25 +1,31 @@
 package io.dotkv.replication.grpc;
 
 import com.google.rpc.Code;
+import com.google.rpc.Status;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.ports.Clock;
-import io.dotkv.proto.replication.v1.Failure;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.replication.grpc.codec.StatusTable;
+import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.wire.PossibleAge;
 import io.dotkv.wire.SerialTask;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,70 +36,105 @@ import org.jspecify.annotations.Nullable;
  * asked of the client. So the queue is bounded by the number in flight, and a client that does not read its answers is
  * not listened to. Its bytes are bounded by the room that all pipelines share: a value for which there is none is not
  * answered, but a failure in its place.
+ *
+ * <p>When its session ends, it takes no more operations, and answers those under way first. So its status holds for
+ * exactly the operations without an answer.
  */
 final class PipelineSession implements StreamObserver<PipelineRequest> {
+
+    private static final String RPC = ReplicationServiceGrpc.SERVICE_NAME + "/Pipeline";
+
     private final ReplicationGrpcService service;
-    private final Clock clock;
-    private final ReplicationGrpcSettings settings;
+    private final Rpcs rpcs;
+    private final RequestContext context;
     private final ServerCallStreamObserver<PipelineResponse> out;
     private final ByteBudget room;
     private final Queue<PipelineResponse> answers = new ConcurrentLinkedQueue<>();
-    private final Set<Slot<?>> running = ConcurrentHashMap.newKeySet();
+    private final Set<Slot> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final SerialTask writer = new SerialTask(Runnable::run, this::write);
-    private final PipelineCheck check = PipelineCheck.KEY.get();
+
     private long handedBytes;
+    private volatile @Nullable Future<?> session;
+    private volatile @Nullable Status denial;
     private volatile boolean halfClosed;
     private volatile boolean over;
 
     PipelineSession(
             ReplicationGrpcService service,
-            Clock clock,
-            ReplicationGrpcSettings settings,
+            Rpcs rpcs,
+            RequestContext context,
             ByteBudget room,
-            ServerCallStreamObserver<PipelineResponse> out) {
+            StreamObserver<PipelineResponse> out) {
         this.service = service;
-        this.clock = clock;
-        this.settings = settings;
+        this.rpcs = rpcs;
+        this.context = context;
         this.room = room;
-        this.out = out;
+        this.out = (ServerCallStreamObserver<PipelineResponse>) out;
     }
 
-    void begin() {
+    PipelineSession begin() {
         out.disableAutoRequest();
         out.setOnReadyHandler(writer::wake);
         out.setOnCancelHandler(this::abandon);
-        out.request(settings.pipelineInFlight());
+        out.setOnCloseHandler(this::abandon);
+        out.request(rpcs.settings().pipelineInFlight());
+        session = rpcs.serve(context, Decoded.read(new Operation.Session(), never -> never), _ -> {}, this::stop);
+        return this;
     }
 
     @Override
     public void onNext(PipelineRequest request) {
+        // Counted first, so that the stream does not end between the look at the denial and the answer.
         inFlight.incrementAndGet();
-        long id = request.getId();
-        Optional<com.google.rpc.Status> refusal = check.refusalOf(request);
-        if (refusal.isPresent()) {
-            new Slot<>(id, (builder, none) -> {}).failed(refusal.get());
+        if (denial != null) {
+            leaveUnanswered();
             return;
         }
-        long deadlineNanos = clock.monotonicNanos() + timeoutNanos(request) - PossibleAge.nanos();
+        long deadlineNanos = rpcs.clock().monotonicNanos() + timeoutNanos(request) - PossibleAge.nanos();
+        Slot slot = new Slot(request.getId());
+        RequestContext part = context.part(nameOf(request), traceOf(request));
         switch (request.getOperationCase()) {
-            case PUT -> service.put(request.getPut(), deadlineNanos, new Slot<>(id, PipelineResponse.Builder::setPut));
-            case GET -> service.get(request.getGet(), deadlineNanos, new Slot<>(id, PipelineResponse.Builder::setGet));
+            case PUT ->
+                slot.serve(part, service.put(request.getPut(), deadlineNanos), PipelineResponse.Builder::setPut);
+            case GET ->
+                slot.serve(part, service.get(request.getGet(), deadlineNanos), PipelineResponse.Builder::setGet);
             case DELETE ->
-                service.delete(request.getDelete(), deadlineNanos, new Slot<>(id, PipelineResponse.Builder::setDelete));
+                slot.serve(
+                        part, service.delete(request.getDelete(), deadlineNanos), PipelineResponse.Builder::setDelete);
             case UPDATE ->
-                service.update(request.getUpdate(), deadlineNanos, new Slot<>(id, PipelineResponse.Builder::setUpdate));
+                slot.serve(
+                        part, service.update(request.getUpdate(), deadlineNanos), PipelineResponse.Builder::setUpdate);
             case READ ->
-                service.read(request.getRead(), deadlineNanos, new Slot<>(id, PipelineResponse.Builder::setRead));
+                slot.serve(part, service.read(request.getRead(), deadlineNanos), PipelineResponse.Builder::setRead);
             case OPERATION_NOT_SET ->
-                new Slot<>(id, (builder, none) -> {})
-                        .failed(com.google.rpc.Status.newBuilder()
-                                .setCode(Code.INVALID_ARGUMENT_VALUE)
-                                .setMessage(
-                                        "Operation " + Long.toUnsignedString(id)
-                                                + " was refused and nothing was done: it is neither a put, nor a get, nor a delete, nor an update, nor a read.")
-                                .build());
+                slot.failed(Status.newBuilder()
+                        .setCode(Code.INVALID_ARGUMENT_VALUE)
+                        .setMessage(
+                                "Operation " + Long.toUnsignedString(request.getId())
+                                        + " was refused and nothing was done: it is neither a put, nor a get, nor a delete, nor an update, nor a read.")
+                        .build());
         }
+    }
+
+    private static String nameOf(PipelineRequest request) {
+        return switch (request.getOperationCase()) {
+            case PUT -> RPC + "/Put";
+            case GET -> RPC + "/Get";
+            case DELETE -> RPC + "/Delete";
+            case UPDATE -> RPC + "/Update";
+            case READ -> RPC + "/Read";
+            case OPERATION_NOT_SET -> RPC;
+        };
+    }
+
+    /** A longer field would be ignored, and is not held until then. */
+    private static TraceContext traceOf(PipelineRequest request) {
+        String parent = request.getTraceparent();
+        String state = request.getTracestate();
+        return parent.isEmpty() || parent.length() > TraceContext.MAX_CHARS
+                ? TraceContext.NONE
+                : new TraceContext(parent, state.length() > TraceContext.MAX_CHARS ? "" : state);
     }
 
     @Override
@@ -110,13 +151,18 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private long timeoutNanos(PipelineRequest request) {
         long millis = Integer.toUnsignedLong(request.getTimeoutMillis());
         return millis == 0
-                ? settings.defaultDeadlineNanos()
-                : Math.min(TimeUnit.MILLISECONDS.toNanos(millis), settings.maxDeadlineNanos());
+                ? rpcs.settings().defaultDeadlineNanos()
+                : Math.min(
+                        TimeUnit.MILLISECONDS.toNanos(millis), rpcs.settings().maxDeadlineNanos());
     }
 
-    /** Queues an answer that has room. */
-    private void answer(PipelineResponse response) {
-        answers.add(response);
+    private void stop(Status why) {
+        denial = why;
+        writer.wake();
+    }
+
+    private void leaveUnanswered() {
+        inFlight.decrementAndGet();
         writer.wake();
     }
 
@@ -143,9 +189,18 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             inFlight.addAndGet(-written);
             out.request(written);
         }
-        if (halfClosed && inFlight.get() == 0) {
-            over = true;
+        if ((halfClosed || denial != null) && inFlight.get() == 0) {
+            end();
+        }
+    }
+
+    private void end() {
+        over = true;
+        Status why = denial;
+        if (why == null) {
             out.onCompleted();
+        } else {
+            out.onError(StatusProto.toStatusRuntimeException(why));
         }
     }
 
@@ -157,65 +212,73 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
         }
     }
 
-    /** The client is gone: what is not begun is not to be, the rest ends by itself, and nobody hears of it. */
+    /** The stream is gone: what is not begun is not to be, the rest ends by itself, and nobody hears of it. */
     private void abandon() {
         over = true;
-        running.forEach(Slot::giveUp);
+        cancel(session);
+        running.forEach(slot -> cancel(slot.operation));
         writer.wake();
     }
 
+    private static void cancel(@Nullable Future<?> operation) {
+        if (operation != null) {
+            operation.cancel(false);
+        }
+    }
+
     /** Where the answer to one operation goes. */
-    private final class Slot<T> implements RpcAnswer<T> {
+    private final class Slot {
+
         private final long id;
-        private final BiConsumer<PipelineResponse.Builder, T> arm;
-        private volatile @Nullable CompletionStage<?> operation;
+        private volatile @Nullable Future<?> operation;
 
-        Slot(long id, BiConsumer<PipelineResponse.Builder, T> arm) {
+        Slot(long id) {
             this.id = id;
-            this.arm = arm;
         }
 
-        @Override
-        public void begun(CompletionStage<?> started) {
-            operation = started;
+        <T> void serve(
+                RequestContext part,
+                Decoded<?, T> request,
+                BiFunction<PipelineResponse.Builder, T, PipelineResponse.Builder> arm) {
             running.add(this);
+            operation = rpcs.serve(
+                    part, request, response -> done(arm.apply(PipelineResponse.newBuilder(), response)), this::failed);
             if (over) {
-                giveUp();
+                cancel(operation);
             }
         }
 
-        void giveUp() {
-            CompletionStage<?> started = operation;
-            if (started != null) {
-                started.toCompletableFuture().cancel(false);
-            }
-        }
-
-        @Override
-        public void done(T response) {
-            running.remove(this);
-            PipelineResponse.Builder builder = PipelineResponse.newBuilder().setId(id);
-            arm.accept(builder, response);
-            PipelineResponse whole = builder.build();
+        private void done(PipelineResponse.Builder response) {
+            PipelineResponse whole = response.setId(id).build();
             if (room.tryTakeAnswer(whole.getSerializedSize())) {
                 answer(whole);
             } else {
-                failed(StatusTable.tooManyAnswers());
+                rpcs.unsent().accept(FailureMessages.TOO_MANY_ANSWERS);
+                failed(StatusTable.of(new Result.NotApplied<>(FailureMessages.TOO_MANY_ANSWERS)));
             }
         }
 
-        @Override
-        public void failed(com.google.rpc.Status status) {
-            running.remove(this);
+        void failed(Status status) {
+            if (status.getCode() == Code.UNAUTHENTICATED_VALUE) {
+                // The session is about to end for the same reason.
+                running.remove(this);
+                stop(status);
+                leaveUnanswered();
+                return;
+            }
             PipelineResponse failure = PipelineResponse.newBuilder()
                     .setId(id)
-                    .setFailure(Failure.newBuilder()
-                            .setCode(status.getCode())
-                            .setMessage(status.getMessage())
-                            .addAllDetails(status.getDetailsList()))
+                    .setFailure(BatchCodec.failure(status))
                     .build();
-            var _ = room.tryTakeAnswer(failure.getSerializedSize());
+            room.add(failure.getSerializedSize());
             answer(failure);
+        }
+
+        /** Queues an answer that has room. */
+        private void answer(PipelineResponse response) {
+            running.remove(this);
+            answers.add(response);
+            writer.wake();
         }
     }
 }

@@ -10,8 +10,6 @@ import java.util.function.LongSupplier;
  * @param maxDeadlineMillis how long it may take at most, whatever the client says
  * @param maxValueBytes the largest value that is taken
  * @param pipelineInFlight how many operations one pipeline may have in flight; more are left waiting with the client
- * @param maxWaitingAnswerBytes how many bytes of answers may wait for the clients of all pipelines to take them; a
- *     larger value that finds no room is answered by a failure
  * @param isSloppy whether writes are sloppy that do not say whether they are
  */
 public record ReplicationGrpcSettings(
@@ -19,11 +17,10 @@ public record ReplicationGrpcSettings(
         LongSupplier maxDeadlineMillis,
         int maxValueBytes,
         int pipelineInFlight,
-        long maxWaitingAnswerBytes,
         boolean isSloppy) {
     /** What a node uses that is told nothing else. */
     public static ReplicationGrpcSettings defaults() {
-        return new ReplicationGrpcSettings(() -> 5_000, () -> 60_000, 1 << 20, 1024, 32L << 20, false);
+        return new ReplicationGrpcSettings(() -> 5_000, () -> 60_000, 1 << 20, 1024, false);
     }
 
     /** At most {@link #maxDeadlineNanos}. */

@@ -1,77 +1,152 @@
 package io.dotkv.replication.grpc;
 
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.grpc.codec.FailureException;
-import io.dotkv.replication.grpc.codec.StatusTable;
+import io.dotkv.replication.grpc.stream.AnswerStream;
+import io.dotkv.replication.grpc.stream.StreamBudget;
+import io.dotkv.wire.HostPort;
+import io.dotkv.wire.TraceHeaders;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.stub.StreamObserver;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the services for clients share: the deadline of a call, and the way from its request to its answer. */
-public final class Rpcs {
+/**
+ * What the services for clients share: the context and the deadline of a call, and the way from its request through the
+ * client API to its answer. Handlers never block, so they may run on an event loop.
+ *
+ * @param caller gives the client of the present call, which an interceptor has authenticated
+ * @param streams limits the answers of watches and backups that clients have not read
+ * @param unsent is told the failures that arise here, when a result cannot be sent
+ */
+public record Rpcs(
+        ClientApi api,
+        Supplier<Principal> caller,
+        Clock clock,
+        ReplicationGrpcSettings settings,
+        StreamBudget streams,
+        Consumer<Failure> unsent) {
+
     private static final Logger LOG = LoggerFactory.getLogger(Rpcs.class);
     private static final long MOST_AHEAD_NANOS = 100_000_000;
     private static final long LEAST_AHEAD_NANOS = 40_000_000;
-    static final Failure INTERNAL_ERROR = new Failure(
-            Failure.Reason.INTERNAL,
-            "Internal error of this node; the outcome of the operation is unknown. See the node's log.");
 
-    private Rpcs() {}
-
-    /** Reads an operation from a request. */
+    /** Reads the request of a call that has this deadline. */
     @FunctionalInterface
-    public interface Decode<O> {
-        O decode() throws FailureException;
+    public interface Decode<Q, T> {
+        Decoded<?, T> decode(Q request, long deadlineNanos);
     }
 
-    /** Writes the result of an operation as a response. */
-    @FunctionalInterface
-    public interface Encode<O, R, T> {
-        T encode(O operation, R result) throws FailureException;
+    /** The handler of a unary call. */
+    public <Q, T> ServerCallHandler<Q, T> unary(Decode<Q, T> decode) {
+        return unary(_ -> 0, decode);
     }
 
-    static <O, R, T> void serve(
-            Decode<O> decode, Function<O, CompletionStage<R>> call, Encode<O, R, T> encode, RpcAnswer<T> answer) {
-        O operation;
-        try {
-            operation = decode.decode();
-        } catch (FailureException invalid) {
-            answer.failed(invalid.status());
-            return;
-        }
-        CompletionStage<R> stage = call.apply(operation);
-        answer.begun(stage);
+    /** The same for a request that may wait so long beyond the default deadline. */
+    public <Q, T> ServerCallHandler<Q, T> unary(ToLongFunction<Q> waitNanos, Decode<Q, T> decode) {
+        return (call, headers) -> ServerCalls.<Q, T>asyncUnaryCall((request, out) -> answer(
+                        contextOf(call, headers),
+                        decode.decode(request, deadlineNanos(waitNanos.applyAsLong(request))),
+                        (ServerCallStreamObserver<T>) out))
+                .startCall(call, headers);
+    }
+
+    /** The handler of a call with a stream of answers. The value of its operation is the last of them. */
+    public <Q, T> ServerCallHandler<Q, T> streaming(BiFunction<Q, AnswerStream<T>, Decoded<?, T>> decode) {
+        return (call, headers) -> ServerCalls.<Q, T>asyncServerStreamingCall((request, out) -> {
+                    AnswerStream<T> stream = new AnswerStream<>(out, streams, unsent);
+                    Future<?> running = serve(
+                            contextOf(call, headers), decode.apply(request, stream), stream::finish, stream::fail);
+                    var _ = stream.over().thenRun(() -> running.cancel(false));
+                })
+                .startCall(call, headers);
+    }
+
+    private <T> void answer(RequestContext context, Decoded<?, T> request, ServerCallStreamObserver<T> out) {
+        // With a handler, an answer to a call that was cancelled is dropped instead of thrown back at the storage's
+        // thread.
+        out.setOnCancelHandler(() -> {});
+        Future<?> running = serve(
+                context,
+                request,
+                response -> {
+                    out.onNext(response);
+                    out.onCompleted();
+                },
+                status -> out.onError(StatusProto.toStatusRuntimeException(status)));
+        out.setOnCancelHandler(() -> running.cancel(false));
+    }
+
+    /** Executes a request. Unless the future is cancelled, one of the consumers is called once, on any thread. */
+    <R, T> Future<?> serve(
+            RequestContext context, Decoded<R, T> request, Consumer<T> done, Consumer<com.google.rpc.Status> failed) {
+        CompletionStage<Result<R>> stage = api.execute(context, request.operation());
         var _ = stage.whenComplete((result, error) -> {
-            if (error instanceof CancellationException) {
-                return;
-            }
-            try {
-                if (error != null) {
-                    LOG.atError()
-                            .addKeyValue(
-                                    "request_id", operation instanceof Operation.Write write ? write.requestId() : "")
-                            .setCause(error)
-                            .log("An operation failed with an internal error.");
-                    throw new FailureException(INTERNAL_ERROR);
+            if (!(error instanceof CancellationException)) {
+                switch (error == null ? encode(request, result) : this.<T>defect(request, error)) {
+                    case Result.Done<T>(T response) -> done.accept(response);
+                    case Result.Failed<T> failure -> failed.accept(request.status(failure));
                 }
-                answer.done(encode.encode(operation, result));
-            } catch (FailureException failure) {
-                answer.failed(failure.status());
             }
         });
+        return stage.toCompletableFuture();
+    }
+
+    <R, T> Result<T> encode(Decoded<R, T> request, Result<R> result) {
+        try {
+            return request.encode().encode(result);
+        } catch (FailureException e) {
+            unsent.accept(e.failure());
+            return new Result.NotApplied<>(e.failure());
+        } catch (RuntimeException e) {
+            return defect(request, e);
+        }
+    }
+
+    private <T> Result<T> defect(Decoded<?, ?> request, Throwable error) {
+        LOG.atError()
+                .addKeyValue("request_id", request.operation().requestId())
+                .setCause(error)
+                .log("An operation failed with an internal error.");
+        unsent.accept(Failure.INTERNAL);
+        return new Result.Unknown<>(Failure.INTERNAL);
+    }
+
+    /** While the handler of the call runs. */
+    RequestContext contextOf(ServerCall<?, ?> call, Metadata headers) {
+        String rpc = call.getMethodDescriptor().getFullMethodName();
+        return new RequestContext(caller.get(), () -> peerOf(call), rpc, rpc, TraceHeaders.read(headers));
+    }
+
+    private static String peerOf(ServerCall<?, ?> call) {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address
+                ? new HostPort(address.getHostString(), address.getPort()).toString()
+                : "";
     }
 
     /** When to end a call: a little before its client does, so that the client gets to know why. */
-    public static long deadlineNanos(Clock clock, ReplicationGrpcSettings settings, long waitNanos) {
+    private long deadlineNanos(long waitNanos) {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
             return clock.monotonicNanos()
@@ -87,51 +162,5 @@ public final class Rpcs {
      */
     static long aheadNanos(long leftNanos) {
         return Math.min(leftNanos / 4, Math.clamp(leftNanos / 20, LEAST_AHEAD_NANOS, MOST_AHEAD_NANOS));
-    }
-
-    /** Writes the value of a result as a response. */
-    @FunctionalInterface
-    public interface Respond<R, T> {
-        T encode(R value) throws FailureException;
-    }
-
-    /** Serves a unary call that changes nothing. {@code begin} checks the request and calls the layer. */
-    public static <R, T> void read(
-            StreamObserver<T> out, Decode<CompletionStage<Result<R>>> begin, Respond<R, T> respond) {
-        unary(out, begin, respond, failed -> new FailureException(failed.failure()));
-    }
-
-    /** The same for a write. Its failure says whether it may have been applied. */
-    public static <R, T> void write(
-            StreamObserver<T> out, String requestId, Decode<CompletionStage<Result<R>>> begin, Respond<R, T> respond) {
-        unary(
-                out,
-                begin,
-                respond,
-                failed -> new FailureException(StatusTable.ofWrite(
-                        failed instanceof Result.Unknown ? new Result.Unknown<>(unknown(failed.failure())) : failed,
-                        requestId)));
-    }
-
-    /** Only two codes mean that a write may have been applied. */
-    private static Failure unknown(Failure failure) {
-        return failure.reason() == Failure.Reason.DEADLINE
-                ? failure
-                : new Failure(Failure.Reason.LEVEL_LOST, failure.message());
-    }
-
-    private static <R, T> void unary(
-            StreamObserver<T> out,
-            Decode<CompletionStage<Result<R>>> begin,
-            Respond<R, T> respond,
-            Function<Result.Failed<R>, FailureException> refuse) {
-        serve(
-                begin,
-                Function.identity(),
-                (stage, result) -> switch (result) {
-                    case Result.Done<R>(R value) -> respond.encode(value);
-                    case Result.Failed<R> failed -> throw refuse.apply(failed);
-                },
-                RpcAnswer.unary(out));
     }
 }

@@ -1,7 +1,7 @@
 /**
- * The replication layer over gRPC: {@link io.dotkv.replication.grpc.ReplicationGrpcService} offers it.
- * {@code ReplicationRequestCodec} reads requests and checks every field, {@code ReplicationAnswerCodec} writes answers,
- * and {@code StatusTable} alone maps failures to statuses.
+ * The client API over gRPC. A service decodes each request into a {@link io.dotkv.replication.grpc.Decoded} operation,
+ * and {@link io.dotkv.replication.grpc.Rpcs} executes it and sends the encoded result. Batches and pipelines decode
+ * their parts as single calls are decoded. {@code StatusTable} alone writes failures as statuses.
  */
 @NullMarked
 package io.dotkv.replication.grpc;

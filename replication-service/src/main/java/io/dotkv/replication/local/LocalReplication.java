@@ -231,7 +231,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
      * @param refusals counts it if it does not begin
      */
     private <T> CompletionStage<Result<T>> serve(
-            Operation operation, RequestPorts port, @Nullable LongAdder refusals, Decode<Result<T>> decode) {
+            Operation.Coordinated operation,
+            RequestPorts port,
+            @Nullable LongAdder refusals,
+            Decode<Result<T>> decode) {
         Function<String, Failure> refusal = port.admit(operation.sizeBytes(), operation.deadlineNanos());
         if (refusal == null) {
             try {
@@ -250,7 +253,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     private <T> CompletionStage<T> beginOrHold(
-            Operation operation, Topology current, Function<Topology, CompletionStage<T>> begin, RequestPorts port) {
+            Operation.Coordinated operation,
+            Topology current,
+            Function<Topology, CompletionStage<T>> begin,
+            RequestPorts port) {
         if (current.hasEnough(operation)) {
             return begin.apply(current);
         }

@@ -17,11 +17,17 @@ import java.util.stream.Collectors;
  * what to do. The subject of each sentence is given, such as {@code The put of key "cart:42"}.
  */
 public final class FailureMessages {
+    /** For a value that finds no room among the answers that clients have not read. */
+    public static final Failure TOO_MANY_ANSWERS = new Failure(
+            Reason.OVERLOADED,
+            "The get was not answered: too many response bytes are queued for slow clients. Read the "
+                    + "pending responses, and retry later.");
+
     private static final int LONGEST_QUOTE = 300;
 
     private FailureMessages() {}
 
-    public static String subject(Operation operation) {
+    public static String subject(Operation.Coordinated operation) {
         return switch (operation) {
             case Operation.Write write -> "The " + write.verb() + " of key " + KeyText.of(write.key());
             case Operation.Read read -> "The get of key " + KeyText.of(read.key());

@@ -158,7 +158,7 @@ public final class Topology {
      * Whether as many replicas can be reached as an operation needs, of every partition when it is a scan; also when
      * there can never be that many.
      */
-    public boolean hasEnough(Operation operation) {
+    public boolean hasEnough(Operation.Coordinated operation) {
         return switch (operation) {
             case Operation.Write write -> {
                 PartitionId partition = partitionOf(write.key());

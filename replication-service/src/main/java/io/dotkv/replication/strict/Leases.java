@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.LockOperation.Lease;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.storage.api.strict.Group;
@@ -19,9 +20,6 @@ import java.util.concurrent.CompletionStage;
 public final class Leases {
     private final StrictKeys keys;
 
-    /** A lease, with the time for which it was granted. */
-    public record Lease(String id, long ttlMillis) {}
-
     public Leases(StrictKeys keys) {
         this.keys = keys;
     }
@@ -30,7 +28,7 @@ public final class Leases {
         Lease lease = new Lease(keys.newName(), ttlMillis);
         Transaction put =
                 Transaction.of(new Transaction.Put(Bytes.EMPTY, Bytes.wrap(Longs.toByteArray(ttlMillis)), ttlMillis));
-        return Result.then(keys.write(row(lease.id), put, deadlineNanos), chosen -> Result.done(lease));
+        return Result.then(keys.write(row(lease.id()), put, deadlineNanos), chosen -> Result.done(lease));
     }
 
     /** Begins the time of a lease again. */
@@ -40,7 +38,7 @@ public final class Leases {
                 return notFound(id);
             }
             Transaction renew = Transaction.of(
-                    new Transaction.Expire(Bytes.EMPTY, lease.get().ttlMillis), new Transaction.Exists(Bytes.EMPTY));
+                    new Transaction.Expire(Bytes.EMPTY, lease.get().ttlMillis()), new Transaction.Exists(Bytes.EMPTY));
             return Result.then(
                     keys.write(row(id), renew, deadlineNanos),
                     chosen -> chosen.receipt().orElseThrow().isApplied() ? Result.done(lease.get()) : notFound(id));

@@ -2,9 +2,10 @@ package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.LockOperation;
+import io.dotkv.replication.api.LockOperation.Holder;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.LockQueue.Place;
-import io.dotkv.replication.strict.Locks.Holder;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Receipt;
@@ -53,7 +54,7 @@ final class LockCall {
     private final LockSlots slots;
     private final LocalWaiters others;
     private final Request request;
-    private final Locks.Claim claim;
+    private final LockOperation.Claim claim;
     private final Key queueRow;
 
     /** The groups that the last decision depends on. */
@@ -72,7 +73,7 @@ final class LockCall {
     private boolean isAwake;
 
     /** What was asked for. */
-    record Request(Locks.Claim claim, long untilNanos, long deadlineNanos) {}
+    record Request(LockOperation.Claim claim, long untilNanos, long deadlineNanos) {}
 
     /** Since when a version of the lock has been free for another lease. */
     private record Turn(String lease, long lockVersion, long sinceNanos) {

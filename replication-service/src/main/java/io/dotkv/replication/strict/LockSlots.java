@@ -2,9 +2,10 @@ package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.LockOperation;
+import io.dotkv.replication.api.LockOperation.Claim;
+import io.dotkv.replication.api.LockOperation.Holder;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.strict.Locks.Claim;
-import io.dotkv.replication.strict.Locks.Holder;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -71,7 +72,7 @@ final class LockSlots {
 
     /** Takes a free slot unless the lock has changed. Returns all holders if it has. */
     CompletionStage<Result<Optional<List<Holder>>>> take(Claim claim, State lock, long deadlineNanos) {
-        int free = IntStream.range(0, Locks.MAX_HOLDERS)
+        int free = IntStream.range(0, LockOperation.MAX_HOLDERS)
                 .filter(slot -> lock.holders.stream().noneMatch(holder -> holder.slot() == slot))
                 .findFirst()
                 .orElseThrow();
@@ -112,7 +113,7 @@ final class LockSlots {
     }
 
     private static List<Transaction.Condition> unchanged(Group group) {
-        return IntStream.range(0, Locks.MAX_HOLDERS)
+        return IntStream.range(0, LockOperation.MAX_HOLDERS)
                 .mapToObj(LockSlots::key)
                 .<Transaction.Condition>map(key -> new Transaction.HasVersion(
                         key, group.entry(key).map(Group.Entry::version).orElse(0L)))

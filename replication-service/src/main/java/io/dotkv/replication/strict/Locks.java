@@ -2,6 +2,8 @@ package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.LockOperation.Claim;
+import io.dotkv.replication.api.LockOperation.Holder;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.route.FailureMessages;
@@ -18,8 +20,6 @@ import java.util.concurrent.Semaphore;
  * <p>Any thread.
  */
 public final class Locks {
-    /** The most holders of one lock. */
-    public static final int MAX_HOLDERS = 16;
 
     /** The row of the number that is added to versions to make tokens. A restore raises it. */
     public static final Key TOKEN_OFFSET = KeySpace.RESTORES.row(Bytes.utf8("tokens"));
@@ -31,23 +31,6 @@ public final class Locks {
     private final LockSlots slots;
     private final LocalWaiters waiters;
     private final Semaphore room = new Semaphore(MOST_CALLS);
-
-    /**
-     * A holder of a lock.
-     *
-     * @param slot which of the allowed holders it is, from 0
-     * @param token above the tokens of all that got the lock before
-     * @param version of its key
-     */
-    public record Holder(int slot, String lease, String value, long token, long version) {}
-
-    /**
-     * The wish to hold a lock.
-     *
-     * @param holders how many may hold it at once
-     * @param value what others see of the holder, such as its address
-     */
-    public record Claim(Bytes name, int holders, String lease, String value) {}
 
     public Locks(StrictKeys keys, Leases leases) {
         this.keys = keys;

@@ -1,6 +1,6 @@
 package io.dotkv.replication.strict;
 
-import io.dotkv.replication.strict.Sequences.Block;
+import io.dotkv.replication.api.StrictOperation.Block;
 import java.util.Optional;
 
 /** The numbers of one sequence that a node has reserved and not yet returned. One thread at a time. */

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation.Block;
 import io.dotkv.replication.coordinate.RequestAdmission;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -39,9 +40,6 @@ public final class Sequences {
     /** Has an entry for each sequence of which a block is being reserved: the requests that wait, the oldest first. */
     private final Map<Bytes, Set<Request>> waiting = new LinkedHashMap<>();
 
-    /** Consecutive numbers, both ends included. */
-    public record Block(long first, long last) {}
-
     private record Request(
             int count, int cache, long after, long deadlineNanos, CompletableFuture<Result<Block>> result) {}
 
@@ -64,7 +62,7 @@ public final class Sequences {
         }
         return Result.then(
                 reserve(name, count, deadlineNanos),
-                block -> block.first > after ? Result.done(block) : Result.refused(neverReturned(after)));
+                block -> block.first() > after ? Result.done(block) : Result.refused(neverReturned(after)));
     }
 
     /** The number in the group of a sequence; 0 if there is none. */

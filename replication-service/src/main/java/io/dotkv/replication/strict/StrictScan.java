@@ -11,6 +11,7 @@ import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
+import io.dotkv.replication.api.StrictOperation.Page;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
@@ -45,13 +46,6 @@ public final class StrictScan {
 
     private final StrictKeys keys;
     private final Replication rows;
-
-    /**
-     * Some of the keys; possibly none, although more follow.
-     *
-     * @param next the token of the next page; empty after the last
-     */
-    public record Page(Map<Bytes, Group.Entry> entries, Optional<String> next) {}
 
     public StrictScan(StrictKeys keys, Replication rows) {
         this.keys = keys;

@@ -15,6 +15,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.MemoryEngine;

@@ -92,7 +92,7 @@ class OperatorRpcsTest {
 
     @Test
     void aPromptIsAnswered() {
-        behind.pulled.complete(null);
+
         assertThat(served.blocking().pullNow(PullNowRequest.getDefaultInstance()))
                 .isNotNull();
     }

@@ -36,10 +36,8 @@ class PipelineTest {
     private static final int IN_FLIGHT = 8;
 
     private final ScriptedReplication replication = new ScriptedReplication();
-    private final Served served = new Served(
-            replication,
-            replication,
-            new ReplicationGrpcSettings(() -> 5_000, () -> 60_000, 1 << 20, IN_FLIGHT, 40_000, false));
+    private final Served served =
+            new Served(replication, new ReplicationGrpcSettings(() -> 5_000, () -> 60_000, 1 << 20, IN_FLIGHT, false));
 
     /** The client's side; asks for answers only as the test does. */
     private static final class Client implements ClientResponseObserver<PipelineRequest, PipelineResponse> {
@@ -223,6 +221,24 @@ class PipelineTest {
                     .isInstanceOf(CancellationException.class);
         }
         assertThat(client.answers).isEmpty();
+    }
+
+    @Test
+    void whenItsSessionEndsItAnswersWhatIsUnderWayAndTakesNoMore() throws Exception {
+        Client client = open();
+        client.read(10);
+        client.put(1);
+        asked(1);
+        replication.session.complete(new Result.NotApplied<>(new Failure(
+                Failure.Reason.DENIED,
+                "Revoked.",
+                new Failure.Denial(Failure.Code.UNAUTHENTICATED, "INVALID_TOKEN", 0))));
+        client.put(2);
+        assertThat(client.end).isNotDone();
+        replication.writeOf("r1").complete(applied());
+        assertThat(client.answer().getId()).isEqualTo(1);
+        assertThat(client.end.get(10, TimeUnit.SECONDS)).contains("UNAUTHENTICATED: Revoked.");
+        assertThat(replication.asked).isEmpty();
     }
 
     private Client open() {

@@ -1,10 +1,14 @@
 package io.dotkv.replication.grpc;
 
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceStub;
-import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.ReplicationAdmin;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.batch.BatchingApi;
+import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -19,17 +23,25 @@ public final class Served implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
 
-    public Served(ScriptedReplication replication) {
-        this(replication, replication, ReplicationGrpcSettings.defaults());
+    Served(ClientApi api) {
+        this(api, ReplicationGrpcSettings.defaults());
     }
 
-    Served(Replication replication, ReplicationAdmin admin, ReplicationGrpcSettings settings) {
+    Served(ClientApi api, ReplicationGrpcSettings settings) {
+        ByteBudget room = new ByteBudget(32L << 20);
+        Rpcs rpcs = new Rpcs(
+                new BatchingApi(api, room),
+                () -> Principal.ANONYMOUS,
+                SingleNode.CLOCK,
+                settings,
+                new StreamBudget(1 << 20, SingleNode.CLOCK, new SimulatedTime(1)),
+                _ -> {});
         String name = InProcessServerBuilder.generateName();
         AtomicInteger ids = new AtomicInteger();
         Supplier<String> requestIds = () -> "made-" + ids.incrementAndGet();
         try {
             server = InProcessServerBuilder.forName(name)
-                    .addService(new ReplicationGrpcService(replication, admin, SingleNode.CLOCK, requestIds, settings))
+                    .addService(new ReplicationGrpcService(rpcs, requestIds, room))
                     .build()
                     .start();
         } catch (IOException e) {

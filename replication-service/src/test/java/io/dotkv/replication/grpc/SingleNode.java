@@ -7,8 +7,10 @@ import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.replication.FixedCluster;
+import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.MemoryIdentityStore;
@@ -48,7 +50,8 @@ public final class SingleNode implements AutoCloseable {
                     new SeededRandom(2),
                     ReplicationSettings.DEFAULTS,
                     why -> {}));
-    private final Served served = new Served(replication, replication.admin(), ReplicationGrpcSettings.defaults());
+    private final ClientApi api = new LocalClientApi(replication, CLOCK);
+    private final Served served = new Served(api);
 
     /** A node that takes writes. */
     SingleNode() {
@@ -57,6 +60,10 @@ public final class SingleNode implements AutoCloseable {
 
     LocalReplication replication() {
         return replication;
+    }
+
+    ClientApi api() {
+        return api;
     }
 
     Served served() {

@@ -16,8 +16,8 @@ import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.backup.grpc.BackupGrpcService;
-import io.dotkv.replication.feed.GroupUser;
 import io.dotkv.replication.feed.grpc.FeedGrpcService;
 import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.storage.api.Partitioning;
@@ -106,12 +106,17 @@ class StreamMemoryTest {
 
     StreamMemoryTest() throws IOException {
         String name = InProcessServerBuilder.generateName();
-        ReplicationGrpcSettings settings = ReplicationGrpcSettings.defaults();
+        Rpcs rpcs = new Rpcs(
+                node.api(),
+                () -> Principal.ANONYMOUS,
+                SingleNode.CLOCK,
+                ReplicationGrpcSettings.defaults(),
+                budget,
+                _ -> {});
         server = InProcessServerBuilder.forName(name)
                 .directExecutor()
-                .addService(new FeedGrpcService(
-                        node.replication().feeds(), SingleNode.CLOCK, budget, settings, group -> GroupUser.ANONYMOUS))
-                .addService(new BackupGrpcService(node.replication().backups(), SingleNode.CLOCK, budget, settings))
+                .addService(new FeedGrpcService(rpcs))
+                .addService(new BackupGrpcService(rpcs))
                 .build()
                 .start();
         channel = InProcessChannelBuilder.forName(name).build();

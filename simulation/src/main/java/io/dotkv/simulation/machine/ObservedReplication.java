@@ -30,7 +30,7 @@ final class ObservedReplication implements Replication {
         this.context = context;
     }
 
-    private <T> CompletionStage<T> timed(Operation operation, String what, CompletionStage<T> result) {
+    private <T> CompletionStage<T> timed(Operation.Coordinated operation, String what, CompletionStage<T> result) {
         boolean[] ended = {false};
         var _ = result.whenComplete((any, failure) -> {
             ended[0] = true;

@@ -10,12 +10,12 @@ import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.LockOperation;
+import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.backup.Backups;
-import io.dotkv.replication.backup.RestoreJob;
-import io.dotkv.replication.backup.RestoreResult;
-import io.dotkv.replication.backup.SnapshotReader;
 import io.dotkv.replication.strict.Leases;
 import io.dotkv.replication.strict.Locks;
 import io.dotkv.simulation.ScriptedNode;
@@ -40,7 +40,7 @@ class BackupsTest {
     private final String clusterId = n1.agreed().clusterId();
     private final List<RowPage.KeyedRow> rows = new ArrayList<>();
 
-    private CompletionStage<Result<SnapshotReader.End>> snapshot(ScriptedNode node) {
+    private CompletionStage<Result<BackupOperation.Snapshot>> snapshot(ScriptedNode node) {
         rows.clear();
         return node.replication()
                 .backups()
@@ -62,9 +62,14 @@ class BackupsTest {
         c.done(snapshot(n1));
     }
 
-    private CompletionStage<Result<Backups.Restored>> restore(ScriptedNode node, String key) {
+    private CompletionStage<Result<BackupOperation.Restored>> restore(ScriptedNode node, String key) {
         RestoreJob job = new RestoreJob(
-                "b", new Backups.Source("other", 1, 0), Bytes.utf8("k"), Bytes.utf8(key), RestoreJob.Mode.ONCE, 0);
+                "b",
+                new BackupOperation.Source("other", 1, 0),
+                Bytes.utf8("k"),
+                Bytes.utf8(key),
+                RestoreJob.Mode.ONCE,
+                0);
         return node.replication().backups().restore(job, clusterId, 0, rows, node.deadlineNanos());
     }
 
@@ -168,19 +173,24 @@ class BackupsTest {
         boolean wasLate = false;
         for (int step = 1; !wasLate; step++) {
             Bytes name = Bytes.utf8("lock");
-            CompletableFuture<Result<List<Locks.Holder>>> paused = slow.acquire(
-                            new Locks.Claim(name, 2, one, ""), 0, n3.deadlineNanos())
+            CompletableFuture<Result<List<LockOperation.Holder>>> paused = slow.acquire(
+                            new LockOperation.Claim(name, 2, one, ""), 0, n3.deadlineNanos())
                     .toCompletableFuture();
             c.pass(step * SimulatedCluster.MILLI / 4);
             wasLate = paused.isDone();
             n3.pause(2 * SECOND);
             RestoreJob job = new RestoreJob(
-                    "b", new Backups.Source("other", 1, (long) step << 40), name, name, RestoreJob.Mode.ONCE, 0);
+                    "b",
+                    new BackupOperation.Source("other", 1, (long) step << 40),
+                    name,
+                    name,
+                    RestoreJob.Mode.ONCE,
+                    0);
             c.done(n1.replication().backups().begin(job, n1.deadlineNanos()));
-            Locks.Holder between =
-                    holder(fast.acquire(new Locks.Claim(name, 2, other, ""), 0, n1.deadlineNanos()), other);
+            LockOperation.Holder between =
+                    holder(fast.acquire(new LockOperation.Claim(name, 2, other, ""), 0, n1.deadlineNanos()), other);
             c.done(fast.release(name, other, n1.deadlineNanos()));
-            Locks.Holder own = holder(paused, one);
+            LockOperation.Holder own = holder(paused, one);
 
             assertThat(own.token() > between.token())
                     .as("%s and %s", own, between)
@@ -190,7 +200,7 @@ class BackupsTest {
         }
     }
 
-    private Locks.Holder holder(CompletionStage<Result<List<Locks.Holder>>> acquired, String lease) {
+    private LockOperation.Holder holder(CompletionStage<Result<List<LockOperation.Holder>>> acquired, String lease) {
         return c.done(acquired).stream()
                 .filter(holder -> holder.lease().equals(lease))
                 .findFirst()

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.Leases;
 import io.dotkv.replication.strict.Locks;
@@ -51,7 +52,7 @@ class LockQueuesTest {
             .map(keys -> new Locks(keys, new Leases(keys)))
             .toList();
 
-    private record Waiter(String lease, CompletableFuture<Result<List<Locks.Holder>>> call) {}
+    private record Waiter(String lease, CompletableFuture<Result<List<LockOperation.Holder>>> call) {}
 
     @AfterEach
     void close() {
@@ -84,7 +85,7 @@ class LockQueuesTest {
                 lease,
                 locks.get(node % 3)
                         .acquire(
-                                new Locks.Claim(NAME, holders, lease, ""),
+                                new LockOperation.Claim(NAME, holders, lease, ""),
                                 waitNanos,
                                 c.nodes().get(node % 3).deadlineNanos() + waitNanos)
                         .toCompletableFuture());
@@ -150,7 +151,7 @@ class LockQueuesTest {
         c.node("n2").pause(500 * MILLI);
         unlock(holder);
         assertThat(c.done(arrive(0, holder.lease, 0).call))
-                .extracting(Locks.Holder::lease)
+                .extracting(LockOperation.Holder::lease)
                 .containsExactly(waiter.lease);
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.strict.Leases;
 import io.dotkv.replication.strict.Locks;
 import io.dotkv.replication.strict.paxos.Chosen;
@@ -198,17 +199,17 @@ class StrictKeysTest {
                     .limit(3)
                     .toList();
             var campaigns = ids.stream()
-                    .map(id -> locks.acquire(new Locks.Claim(KEY, 2, id, ""), 9 * SECOND, n1.deadlineNanos())
+                    .map(id -> locks.acquire(new LockOperation.Claim(KEY, 2, id, ""), 9 * SECOND, n1.deadlineNanos())
                             .toCompletableFuture())
                     .toList();
             c.pass(4 * SECOND);
             assertThat(campaigns).filteredOn(CompletableFuture::isDone).hasSize(2);
-            List<Locks.Holder> first = c.done(locks.holders(KEY, n1.deadlineNanos()));
+            List<LockOperation.Holder> first = c.done(locks.holders(KEY, n1.deadlineNanos()));
             ids.stream()
                     .filter(id -> !id.equals(first.getFirst().lease()))
                     .forEach(id -> c.done(leases.keepAlive(id, n1.deadlineNanos())));
             campaigns.forEach(c::done);
-            List<Locks.Holder> second = c.done(locks.holders(KEY, n1.deadlineNanos()));
+            List<LockOperation.Holder> second = c.done(locks.holders(KEY, n1.deadlineNanos()));
             assertThat(second).hasSize(2).startsWith(first.getLast()).doesNotContain(first.getFirst());
             assertThatThrownBy(() -> c.done(leases.keepAlive(first.getFirst().lease(), n1.deadlineNanos())))
                     .hasMessageContaining("LEASE_NOT_FOUND");

@@ -7,6 +7,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.strict.StrictScan;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
@@ -41,7 +42,7 @@ class StrictScanTest {
         write(rowOf(key), new Transaction.Put(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]), ttlMillis));
     }
 
-    private static CompletionStage<Result<StrictScan.Page>> page(
+    private static CompletionStage<Result<StrictOperation.Page>> page(
             ScriptedNode node, String prefix, String token, int groups) {
         return new StrictScan(node.replication().strict(), node.replication())
                 .page(Bytes.utf8(prefix), token, groups, node.deadlineNanos());
@@ -51,14 +52,14 @@ class StrictScanTest {
     private List<List<String>> pages(String prefix, int groups) {
         List<List<String>> pages = new ArrayList<>();
         for (Optional<String> token = Optional.of(""); token.isPresent(); ) {
-            StrictScan.Page page = c.done(page(c.nodes().get(pages.size() % 3), prefix, token.get(), groups));
+            StrictOperation.Page page = c.done(page(c.nodes().get(pages.size() % 3), prefix, token.get(), groups));
             pages.add(keysOf(page));
             token = page.next();
         }
         return pages;
     }
 
-    private static List<String> keysOf(StrictScan.Page page) {
+    private static List<String> keysOf(StrictOperation.Page page) {
         return page.entries().keySet().stream()
                 .map(key -> new String(key.array(), StandardCharsets.UTF_8))
                 .toList();

@@ -6,8 +6,6 @@ import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.proto.security.v1.Protection;
-import io.dotkv.proto.strict.v1.LockServiceGrpc;
-import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.grpc.stream.StreamBudget;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.security.NodeSecurity;
@@ -16,7 +14,6 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.telemetry.live.LogQueue;
 import io.dotkv.telemetry.otlp.OtelVariables;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
@@ -33,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** Connects the layers of a process to its metrics. Without an exporter it adds nothing to the path of a request. */
 public final class NodeMetrics implements AutoCloseable {
     private final @Nullable MetricsExporters exporters;
-    private @Nullable FailureMetrics failures;
     private final Metrics metrics;
 
     private volatile Map<Integer, String> names = Map.of();
@@ -71,18 +67,6 @@ public final class NodeMetrics implements AutoCloseable {
         return exporters == null ? List.of() : List.of(new CallMetrics(metrics));
     }
 
-    /** What counts the failures of a service for clients, and the calls for locks; the outermost first. */
-    public List<ServerInterceptor> interceptorsOf(String service) {
-        if (exporters == null) {
-            return List.of();
-        }
-        FailureMetrics shared = failures == null ? new FailureMetrics(metrics) : failures;
-        failures = shared;
-        return service.equals(LockServiceGrpc.SERVICE_NAME)
-                ? List.of(new LockMetrics(metrics), shared)
-                : List.of(shared);
-    }
-
     public Engine metered(Engine engine) {
         return exporters == null ? engine : new MeteredEngine(engine, metrics);
     }
@@ -91,8 +75,9 @@ public final class NodeMetrics implements AutoCloseable {
         return exporters == null ? transport : new MeteredTransport(transport, metrics);
     }
 
-    public Replication metered(Replication replication) {
-        return exporters == null ? replication : new MeteredReplication(replication, metrics);
+    /** The metrics of the client API. Call it once. */
+    public OperationMetrics operations() {
+        return new OperationMetrics(metrics, exporters != null);
     }
 
     /** Observes the layers that run in this process. */

@@ -2,6 +2,7 @@ package io.dotkv.telemetry.trace;
 
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.trace.Tracer;
+import io.dotkv.replication.api.ClientApi;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.LogLevels;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 public final class Diagnostics implements AutoCloseable {
     private final LiveSettings live = new LiveSettings();
     private final NodeTracer tracer;
-    private final RequestInterceptor interceptor;
+    private final SlowRequestLog slow;
     private final NodeGrpcService service;
 
     /**
@@ -37,7 +38,7 @@ public final class Diagnostics implements AutoCloseable {
                 .target(OtelVariables.Signal.TRACES, settings.traces().otlp())
                 .map(receiver -> new OtlpSpanExporter(receiver, clusterId));
         tracer = new NodeTracer(node, settings.traces(), recent, live, clock, export);
-        interceptor = new RequestInterceptor(tracer, new SlowRequestLog(settings.logs(), live, clock));
+        slow = new SlowRequestLog(settings.logs(), live, clock);
         service = new NodeGrpcService(node, live, recent, storages);
     }
 
@@ -54,9 +55,14 @@ public final class Diagnostics implements AutoCloseable {
         return service;
     }
 
-    /** Traces requests, and logs slow ones. */
+    /** Traces the operations of clients, and logs the slow ones. */
+    public ClientApi traced(ClientApi next) {
+        return new TracedApi(tracer, slow, next);
+    }
+
+    /** Continues traces in the other calls. */
     public ServerInterceptor interceptor() {
-        return interceptor;
+        return new TracedPeerCalls(tracer);
     }
 
     @Override

@@ -28,13 +28,12 @@ import java.util.function.LongSupplier;
  */
 final class NodeTracer implements Tracer, AutoCloseable {
     private static final int EXPORT_QUEUE_SPANS = 4096;
-    static final int MAX_TRACESTATE_CHARS = 512;
     private static final TextMapGetter<TraceContext> HEADERS = (context, key) -> {
         if (context == null) {
             return null;
         }
         String value = key.equals("traceparent") ? context.traceparent() : context.tracestate();
-        return value.length() > MAX_TRACESTATE_CHARS ? null : value;
+        return value.length() > TraceContext.MAX_CHARS ? null : value;
     };
 
     private final SdkTracerProvider provider;

@@ -80,6 +80,15 @@ final class RecordedSpan extends Span {
         span.end();
     }
 
+    /** Ends it with the status of a call. */
+    void end(String status) {
+        if (status.equals("OK")) {
+            end();
+        } else {
+            fail(status);
+        }
+    }
+
     @Override
     public void fail(String reason) {
         span.setAttribute("error.type", reason).setStatus(StatusCode.ERROR).end();

@@ -42,7 +42,6 @@ class LiveSettingsTest {
                 ReplicationLimits.maxDeadline(live, Duration.ofSeconds(60)),
                 1,
                 1,
-                1,
                 false);
         live.set(Map.of("default-deadline-ms", "7"));
         assertThat(rpcs.defaultDeadlineNanos()).isEqualTo(7_000_000);

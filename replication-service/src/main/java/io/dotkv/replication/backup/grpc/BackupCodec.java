@@ -12,12 +12,12 @@ import io.dotkv.proto.backup.v1.RestoreMode;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.proto.backup.v1.RestoreSpec;
 import io.dotkv.proto.backup.v1.SnapshotEnd;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.backup.Backups;
-import io.dotkv.replication.backup.RestoreJob;
-import io.dotkv.replication.backup.RestoreResult;
-import io.dotkv.replication.backup.SnapshotReader;
-import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
@@ -32,7 +32,7 @@ final class BackupCodec {
 
     private BackupCodec() {}
 
-    static DescribeSourceResponse encode(Backups.Source source) {
+    static DescribeSourceResponse encode(BackupOperation.Source source) {
         return DescribeSourceResponse.newBuilder()
                 .setClusterId(source.clusterId())
                 .setPartitions(source.partitions())
@@ -59,7 +59,7 @@ final class BackupCodec {
         return message.build();
     }
 
-    static ReadSnapshotResponse encode(SnapshotReader.End end) {
+    static ReadSnapshotResponse encode(BackupOperation.Snapshot end) {
         return ReadSnapshotResponse.newBuilder()
                 .setEnd(SnapshotEnd.newBuilder()
                         .setNode(end.node().name())
@@ -70,7 +70,7 @@ final class BackupCodec {
                 .build();
     }
 
-    static RestoreRowsResponse encode(Backups.Restored restored) {
+    static RestoreRowsResponse encode(BackupOperation.Restored restored) {
         List<RestoreResult> rows = restored.rows();
         return RestoreRowsResponse.newBuilder()
                 .setWritten(Collections.frequency(rows, RestoreResult.WRITTEN))
@@ -84,8 +84,7 @@ final class BackupCodec {
                 .build();
     }
 
-    static RestoreJob decode(RestoreSpec spec) throws FailureException {
-        RequestCheck check = new RequestCheck("The restore");
+    static RestoreJob decode(RestoreSpec spec, RequestCheck check) {
         DescribeSourceResponse source = spec.getSource();
         check.name("backup_id", spec.getBackupId());
         check.name("source.cluster_id", source.getClusterId());
@@ -100,38 +99,36 @@ final class BackupCodec {
         if (source.getTokenBound() >>> 62 != 0) {
             check.wrong("source.token_bound", "is below 2^62");
         }
-        check.passed();
+
         return new RestoreJob(
                 spec.getBackupId(),
-                new Backups.Source(source.getClusterId(), source.getPartitions(), source.getTokenBound()),
+                new BackupOperation.Source(source.getClusterId(), source.getPartitions(), source.getTokenBound()),
                 prefix,
                 target,
-                RestoreJob.Mode.valueOf(spec.getMode().name()),
+                check.isValid() ? RestoreJob.Mode.valueOf(spec.getMode().name()) : RestoreJob.Mode.ONCE,
                 spec.getSequenceGap());
     }
 
-    static List<KeyedRow> decode(List<BackupRow> messages) throws FailureException {
-        try {
-            if (messages.isEmpty() || messages.size() > MAX_ROWS) {
-                throw new MalformedException("it has 1 to " + MAX_ROWS + " rows, not " + messages.size());
-            }
-            List<KeyedRow> rows = new ArrayList<>();
-            for (BackupRow message : messages) {
-                KeyedRow row = RestorableRows.decode(message);
-                if (!rows.isEmpty() && rows.getLast().key().compareTo(row.key()) >= 0) {
-                    throw new MalformedException("its rows do not ascend by key");
-                }
-                rows.add(row);
-            }
-            return rows;
-        } catch (MalformedException | IllegalArgumentException e) {
-            throw new FailureException(invalid(e));
+    static List<KeyedRow> decode(List<BackupRow> messages) throws MalformedException {
+        if (messages.isEmpty() || messages.size() > MAX_ROWS) {
+            throw new MalformedException("it has 1 to " + MAX_ROWS + " rows, not " + messages.size());
         }
+        List<KeyedRow> rows = new ArrayList<>();
+        for (BackupRow message : messages) {
+            KeyedRow row = RestorableRows.decode(message);
+            if (!rows.isEmpty() && rows.getLast().key().compareTo(row.key()) >= 0) {
+                throw new MalformedException("its rows do not ascend by key");
+            }
+            rows.add(row);
+        }
+        return rows;
     }
 
-    static Failure invalid(Exception cause) {
-        return new Failure(
-                Failure.Reason.INVALID_REQUEST,
-                "The request was refused and nothing was done: " + cause.getMessage() + ".");
+    static <R> Operation<R> invalid(Exception cause, Access.Role role) {
+        return new Operation.Invalid<>(
+                new Failure(
+                        Failure.Reason.INVALID_REQUEST,
+                        "The request was refused and nothing was done: " + cause.getMessage() + "."),
+                List.of(role.anywhere()));
     }
 }

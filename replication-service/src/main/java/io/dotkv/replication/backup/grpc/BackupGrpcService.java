@@ -2,7 +2,6 @@ package io.dotkv.replication.backup.grpc;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.BeginRestoreRequest;
 import io.dotkv.proto.backup.v1.BeginRestoreResponse;
@@ -14,132 +13,104 @@ import io.dotkv.proto.backup.v1.RecordBackupRequest;
 import io.dotkv.proto.backup.v1.RecordBackupResponse;
 import io.dotkv.proto.backup.v1.RestoreRowsRequest;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
-import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.Result;
-import io.dotkv.replication.backup.Backups;
-import io.dotkv.replication.backup.SnapshotReader;
-import io.dotkv.replication.feed.AnswerSpace;
-import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.AnswerSpace;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.grpc.stream.AnswerStream;
-import io.dotkv.replication.grpc.stream.StreamBudget;
-import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.grpc.codec.AlgebraCodec;
-import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CancellationException;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 
-/** Offers backups and restores over gRPC. Handlers never block. */
-public final class BackupGrpcService extends BackupServiceGrpc.BackupServiceImplBase {
-    /** Snapshots count as pulls at the replicas, and must leave room for those of peers. */
-    private static final int MAX_SNAPSHOTS = 4;
-
-    private final Backups backups;
-    private final Clock clock;
-    private final StreamBudget budget;
-    private final ReplicationGrpcSettings settings;
-    private final Semaphore snapshots = new Semaphore(MAX_SNAPSHOTS);
-
-    public BackupGrpcService(Backups backups, Clock clock, StreamBudget budget, ReplicationGrpcSettings settings) {
-        this.budget = budget;
-        this.backups = backups;
-        this.clock = clock;
-        this.settings = settings;
-    }
+/** Offers backups and restores over gRPC. */
+public record BackupGrpcService(Rpcs rpcs) implements BindableService {
 
     @Override
-    public void describeSource(DescribeSourceRequest request, StreamObserver<DescribeSourceResponse> out) {
-        Rpcs.read(out, () -> backups.describe(deadlineNanos()), BackupCodec::encode);
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(BackupServiceGrpc.getServiceDescriptor())
+                .addMethod(BackupServiceGrpc.getDescribeSourceMethod(), rpcs.unary(this::describeSource))
+                .addMethod(BackupServiceGrpc.getReadSnapshotMethod(), rpcs.streaming(this::readSnapshot))
+                .addMethod(BackupServiceGrpc.getRecordBackupMethod(), rpcs.unary(this::recordBackup))
+                .addMethod(BackupServiceGrpc.getBeginRestoreMethod(), rpcs.unary(this::beginRestore))
+                .addMethod(BackupServiceGrpc.getRestoreRowsMethod(), rpcs.unary(this::restoreRows))
+                .build();
     }
 
-    @Override
-    public void readSnapshot(ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> out) {
-        AnswerStream<ReadSnapshotResponse> stream = new AnswerStream<>(out, budget);
-        DotSet since;
+    private Decoded<?, DescribeSourceResponse> describeSource(DescribeSourceRequest request, long deadlineNanos) {
+        return Decoded.read(new BackupOperation.DescribeSource(deadlineNanos), BackupCodec::encode);
+    }
+
+    private Decoded<?, ReadSnapshotResponse> readSnapshot(
+            ReadSnapshotRequest request, AnswerStream<ReadSnapshotResponse> out) {
+        Operation<BackupOperation.Snapshot> read;
         try {
-            since = AlgebraCodec.decode(request.getSince());
+            DotSet since = AlgebraCodec.decode(request.getSince());
+            read = new BackupOperation.ReadSnapshot(
+                    request.getClusterId(),
+                    request.getPartition(),
+                    request.getAttempt(),
+                    rows -> send(out, BackupCodec.encode(rows, since)));
         } catch (MalformedException e) {
-            stream.fail(BackupCodec.invalid(e));
-            return;
+            read = BackupCodec.invalid(e, Access.Role.OPERATE);
         }
-        if (!snapshots.tryAcquire()) {
-            stream.fail(FailureMessages.overloaded("The backup", "too many snapshots"));
-            return;
-        }
-        var _ = backups.snapshot(
-                        request.getClusterId(),
-                        request.getPartition(),
-                        request.getAttempt(),
-                        rows -> send(stream, BackupCodec.encode(rows, since)))
-                .whenComplete((result, error) -> {
-                    snapshots.release();
-                    switch (result) {
-                        case Result.Done<SnapshotReader.End>(SnapshotReader.End end) ->
-                            stream.finish(BackupCodec.encode(end));
-                        case Result.Failed<SnapshotReader.End> failed -> stream.fail(failed.failure());
-                        case null -> stream.fail(new Failure(Failure.Reason.INTERNAL, "The snapshot failed: " + error));
-                    }
-                });
+        return Decoded.read(read, BackupCodec::encode);
     }
 
-    /** Completes when the next rows can be sent, and fails when the stream is over. The storage limits each wait. */
-    private static CompletionStage<?> send(AnswerStream<ReadSnapshotResponse> stream, ReadSnapshotResponse rows) {
-        return stream.space()
+    /** Completes with whether further rows can be sent. The storage limits each wait. */
+    private static CompletionStage<Boolean> send(AnswerStream<ReadSnapshotResponse> out, ReadSnapshotResponse rows) {
+        return out.space()
                 .reserve(rows.getSerializedSize())
                 .thenCompose(isGranted -> {
                     if (!isGranted) {
-                        stream.fail(AnswerSpace.refusal("The snapshot"));
+                        out.giveUp(AnswerSpace.refusal("The snapshot"));
                     }
-                    return stream.send(rows);
+                    return out.send(rows);
                 })
-                .thenAccept(isOpen -> {
-                    if (!isOpen) {
-                        throw new CancellationException("the stream of the snapshot is over");
+                .thenApply(isOpen -> {
+                    if (isOpen) {
+                        out.space().release();
                     }
-                    stream.space().release();
+                    return isOpen;
                 });
     }
 
-    @Override
-    public void recordBackup(RecordBackupRequest request, StreamObserver<RecordBackupResponse> out) {
-        Rpcs.read(
-                out,
-                () -> {
-                    RequestCheck check = new RequestCheck("The record of the backup");
-                    long startedMillis = TimeCodec.millis("started", request.getStarted(), check);
-                    check.passed();
-                    return backups.record(request.getClusterId(), startedMillis, deadlineNanos());
-                },
-                isNewest -> RecordBackupResponse.getDefaultInstance());
+    private Decoded<?, RecordBackupResponse> recordBackup(RecordBackupRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The record of the backup");
+        long startedMillis = TimeCodec.millis("started", request.getStarted(), check);
+        return Decoded.read(
+                check.passed(new BackupOperation.RecordBackup(request.getClusterId(), startedMillis, deadlineNanos)),
+                _ -> RecordBackupResponse.getDefaultInstance());
     }
 
-    @Override
-    public void beginRestore(BeginRestoreRequest request, StreamObserver<BeginRestoreResponse> out) {
-        Rpcs.read(
-                out,
-                () -> backups.begin(BackupCodec.decode(request.getRestore()), deadlineNanos()),
+    private Decoded<?, BeginRestoreResponse> beginRestore(BeginRestoreRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The restore");
+        RestoreJob job = BackupCodec.decode(request.getRestore(), check);
+        return Decoded.read(
+                check.passed(new BackupOperation.BeginRestore(job, deadlineNanos)),
                 clusterId -> BeginRestoreResponse.newBuilder()
                         .setClusterId(clusterId)
                         .build());
     }
 
-    @Override
-    public void restoreRows(RestoreRowsRequest request, StreamObserver<RestoreRowsResponse> out) {
-        Rpcs.read(
-                out,
-                () -> backups.restore(
-                        BackupCodec.decode(request.getRestore()),
-                        request.getClusterId(),
-                        request.getPartition(),
-                        BackupCodec.decode(request.getRowsList()),
-                        deadlineNanos()),
-                BackupCodec::encode);
-    }
-
-    private long deadlineNanos() {
-        return Rpcs.deadlineNanos(clock, settings, 0);
+    private Decoded<?, RestoreRowsResponse> restoreRows(RestoreRowsRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The restore");
+        RestoreJob job = BackupCodec.decode(request.getRestore(), check);
+        Operation<BackupOperation.Restored> restore;
+        try {
+            List<KeyedRow> rows = check.isValid() ? BackupCodec.decode(request.getRowsList()) : List.of();
+            restore = check.passed(new BackupOperation.RestoreRows(
+                    job, request.getClusterId(), request.getPartition(), rows, deadlineNanos));
+        } catch (MalformedException | IllegalArgumentException e) {
+            restore = BackupCodec.invalid(e, Access.Role.ADMIN);
+        }
+        return Decoded.read(restore, BackupCodec::encode);
     }
 }

@@ -2,7 +2,6 @@ package io.dotkv.replication.feed.grpc;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.CommitResponse;
 import io.dotkv.proto.feed.v1.DeleteGroupRequest;
@@ -12,109 +11,70 @@ import io.dotkv.proto.feed.v1.ReadAtRequest;
 import io.dotkv.proto.feed.v1.ReadAtResponse;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
-import io.dotkv.replication.api.Result;
-import io.dotkv.replication.feed.Feed;
-import io.dotkv.replication.feed.Feeds;
-import io.dotkv.replication.feed.GroupUser;
-import io.dotkv.replication.grpc.ReplicationGrpcSettings;
+import io.dotkv.replication.api.AnswerSink;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.WatchAnswer;
+import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.ContentCodec;
-import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.grpc.stream.AnswerStream;
-import io.dotkv.replication.grpc.stream.StreamBudget;
-import io.grpc.stub.StreamObserver;
-import java.util.function.Function;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import java.util.concurrent.TimeUnit;
 
-/** Offers change feeds over gRPC. Handlers never block. */
-public final class FeedGrpcService extends FeedServiceGrpc.FeedServiceImplBase {
-    private final Feeds feeds;
-    private final Clock clock;
-    private final StreamBudget budget;
-    private final ReplicationGrpcSettings settings;
-    private final Function<Bytes, GroupUser> users;
+/** Offers change feeds over gRPC. */
+public record FeedGrpcService(Rpcs rpcs) implements BindableService {
 
-    /** @param users the caller of the present call, as a user of the consumer group with a name */
-    public FeedGrpcService(
-            Feeds feeds,
-            Clock clock,
-            StreamBudget budget,
-            ReplicationGrpcSettings settings,
-            Function<Bytes, GroupUser> users) {
-        this.feeds = feeds;
-        this.clock = clock;
-        this.budget = budget;
-        this.settings = settings;
-        this.users = users;
-    }
+    private static final long PATIENCE_SECONDS = 60;
+    private static final Failure UNREAD = new Failure(
+            Failure.Reason.OVERLOADED,
+            "The watch was ended: its client has read nothing for " + PATIENCE_SECONDS
+                    + " s. Continue with the last token.");
 
     @Override
-    public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
-        AnswerStream<WatchResponse> stream = new AnswerStream<>(out, budget);
-        try {
-            WatchCodec codec = WatchCodec.of(request, users);
-            switch (feeds.open(codec.watch(), stream.space())) {
-                case Result.Done<Feed>(Feed feed) ->
-                    new WatchSession(
-                                    feed,
-                                    batch -> codec.encode(batch, feeds.clusterId(), clock.wallMillis()),
-                                    request.getUntilCaughtUp(),
-                                    stream)
-                            .begin();
-                case Result.Failed<Feed> failed -> stream.fail(failed.failure());
-            }
-        } catch (FailureException e) {
-            stream.fail(e.status());
-        }
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(FeedServiceGrpc.getServiceDescriptor())
+                .addMethod(FeedServiceGrpc.getWatchMethod(), rpcs.streaming(this::watch))
+                .addMethod(FeedServiceGrpc.getCommitMethod(), rpcs.unary(this::commit))
+                .addMethod(FeedServiceGrpc.getDeleteGroupMethod(), rpcs.unary(this::deleteGroup))
+                .addMethod(FeedServiceGrpc.getReadAtMethod(), rpcs.unary(this::readAt))
+                .build();
     }
 
-    @Override
-    public void commit(CommitRequest request, StreamObserver<CommitResponse> out) {
-        Rpcs.write(
-                out,
-                "",
-                () -> {
-                    Bytes name = group(request.getGroup());
-                    return feeds.groups().commit(name, users.apply(name), request.getToken(), deadlineNanos());
-                },
-                chosen -> CommitResponse.getDefaultInstance());
+    private Decoded<?, WatchResponse> watch(WatchRequest request, AnswerStream<WatchResponse> out) {
+        AnswerSink<WatchAnswer> sink = new AnswerSink<>(
+                out.space(),
+                changes -> out.send(WatchCodec.encode(changes), TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS), UNREAD));
+        return Decoded.read(WatchCodec.decode(request, sink), WatchCodec::encode);
     }
 
-    @Override
-    public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> out) {
-        Rpcs.write(
-                out,
-                "",
-                () -> feeds.groups().delete(group(request.getGroup()), deadlineNanos()),
-                chosen -> DeleteGroupResponse.getDefaultInstance());
+    private Decoded<?, CommitResponse> commit(CommitRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The request");
+        Bytes group = check.name("group", request.getGroup());
+        return Decoded.write(
+                check.passed(new FeedOperation.Commit(group, request.getToken(), deadlineNanos)),
+                _ -> CommitResponse.getDefaultInstance());
     }
 
-    @Override
-    public void readAt(ReadAtRequest request, StreamObserver<ReadAtResponse> out) {
-        Rpcs.read(
-                out,
-                () -> {
-                    RequestCheck check = new RequestCheck("The read of the history");
-                    long millis = TimeCodec.millis("time", request.getTime(), check);
-                    Key key = check.key(
-                            request.hasKey() ? request.getKeyBytes() : null,
-                            request.hasRawKey() ? request.getRawKey() : null);
-                    return feeds.readAt(check.passed(key), millis, deadlineNanos());
-                },
-                row -> ReadAtResponse.newBuilder()
-                        .setContent(ContentCodec.encode(WatchCodec.content(row)))
+    private Decoded<?, DeleteGroupResponse> deleteGroup(DeleteGroupRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The request");
+        return Decoded.write(
+                check.passed(new FeedOperation.DeleteGroup(check.name("group", request.getGroup()), deadlineNanos)),
+                _ -> DeleteGroupResponse.getDefaultInstance());
+    }
+
+    private Decoded<?, ReadAtResponse> readAt(ReadAtRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The read of the history");
+        long millis = TimeCodec.millis("time", request.getTime(), check);
+        Key key = check.key(
+                request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
+        return Decoded.read(
+                check.passed(new FeedOperation.ReadAt(key, millis, deadlineNanos)),
+                content -> ReadAtResponse.newBuilder()
+                        .setContent(ContentCodec.encode(content))
                         .build());
-    }
-
-    private static Bytes group(String name) throws FailureException {
-        RequestCheck check = new RequestCheck("The request", true);
-        Bytes group = check.name("group", name);
-        check.passed();
-        return group;
-    }
-
-    private long deadlineNanos() {
-        return Rpcs.deadlineNanos(clock, settings, 0);
     }
 }

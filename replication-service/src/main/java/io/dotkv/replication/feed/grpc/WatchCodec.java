@@ -2,35 +2,34 @@ package io.dotkv.replication.feed.grpc;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Row;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.types.Content;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.feed.v1.Change;
 import io.dotkv.proto.feed.v1.Kind;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
-import io.dotkv.replication.feed.FeedBatch;
-import io.dotkv.replication.feed.GroupUser;
-import io.dotkv.replication.feed.Watch;
+import io.dotkv.replication.api.AnswerSink;
+import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.GroupUser;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Watch;
+import io.dotkv.replication.api.WatchAnswer;
 import io.dotkv.replication.grpc.codec.ContentCodec;
-import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
-import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.strict.grpc.TransactionCodec;
 import io.dotkv.storage.api.feed.FeedFilter;
-import io.dotkv.storage.api.feed.FeedPage;
-import io.dotkv.storage.api.feed.KeyChange;
-import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /** Decodes the request of a watch, and encodes its answers. */
-record WatchCodec(Watch watch, long sinceMillis) {
-    static WatchCodec of(WatchRequest request, Function<Bytes, GroupUser> users) throws FailureException {
+final class WatchCodec {
+
+    private WatchCodec() {}
+
+    static Operation<WatchAnswer> decode(WatchRequest request, AnswerSink<WatchAnswer> sink) {
         RequestCheck check = new RequestCheck("The watch");
         FeedFilter filter = filter(request, check);
         if (filter.mode() == FeedFilter.Mode.STATES && request.hasSince()) {
@@ -40,16 +39,13 @@ record WatchCodec(Watch watch, long sinceMillis) {
         }
         Watch.Start start = switch (request.getStartCase()) {
             case TOKEN -> new Watch.FromToken(request.getToken());
-            case GROUP -> {
-                Bytes name = check.name("group", request.getGroup());
-                yield new Watch.InGroup(name, users.apply(name));
-            }
+            case GROUP -> new Watch.InGroup(check.name("group", request.getGroup()), GroupUser.ANONYMOUS);
             case FROM_BEGINNING, START_NOT_SET ->
                 request.getFromBeginning() || request.hasSince() ? new Watch.FromBeginning() : new Watch.FromNow();
         };
         long sinceMillis = request.hasSince() ? TimeCodec.millis("since", request.getSince(), check) : 0;
-        check.passed();
-        return new WatchCodec(new Watch(filter, start), sinceMillis);
+        return check.passed(new FeedOperation.Follow(
+                filter, request.getStrict(), start, sinceMillis, request.getUntilCaughtUp(), sink));
     }
 
     private static FeedFilter filter(WatchRequest request, RequestCheck check) {
@@ -74,65 +70,50 @@ record WatchCodec(Watch watch, long sinceMillis) {
                 yield FeedFilter.Mode.STATES;
             }
         };
-        return new FeedFilter(
-                mode, request.getStrict() ? KeySpace.KEYS.prefix().concat(KeySpace.groupOf(prefix)) : prefix, isExact);
+        return new FeedFilter(mode, prefix, isExact);
     }
 
-    WatchResponse encode(FeedBatch batch, String clusterId, long wallMillis) throws FailureException {
+    static WatchResponse encode(WatchAnswer changes) {
         WatchResponse.Builder response = WatchResponse.newBuilder()
-                .setToken(batch.token().orElse(""))
-                .setCaughtUp(batch.isCaughtUp())
-                .setPartitionsBehind(batch.behind())
-                .setPartitionsStalled(batch.stalled())
-                .setPartitionsUnavailable(batch.unavailable());
-        for (FeedPage page : batch.pages()) {
-            int partition = page.partition().number();
-            if (page.isResync()) {
-                response.addChanges(Change.newBuilder().setKind(Kind.RESYNC).setPartition(partition));
-            }
-            for (KeyChange change : page.changes()) {
-                Change.Builder message = encode(change, batch.groups().get(change.key()), wallMillis);
-                // A snapshot has no deleted keys.
-                if (change.wallMillis() >= sinceMillis
-                        && (change.dot().isPresent() || message.getKind() == Kind.WRITTEN)) {
-                    response.addChanges(message.setPartition(partition)
-                            .setId(change.dot()
-                                    .map(dot -> partition + "/" + dot)
-                                    .orElse("")));
-                }
-            }
+                .setClusterId(changes.changes().isEmpty() ? "" : changes.clusterId())
+                .setToken(changes.token().orElse(""))
+                .setCaughtUp(changes.isCaughtUp())
+                .setPartitionsBehind(changes.behind())
+                .setPartitionsStalled(changes.stalled())
+                .setPartitionsUnavailable(changes.unavailable());
+        for (WatchAnswer.Change change : changes.changes()) {
+            Change.Builder message = switch (change) {
+                case WatchAnswer.Resync _ -> Change.newBuilder().setKind(Kind.RESYNC);
+                case WatchAnswer.OfKey key -> encode(key);
+                case WatchAnswer.OfGroup group -> encode(group);
+            };
+            response.addChanges(message.setPartition(change.partition().number()));
         }
-        return response.setClusterId(response.getChangesCount() > 0 ? clusterId : "")
-                .build();
+        return response.build();
     }
 
-    private static Change.Builder encode(KeyChange change, @Nullable Group group, long wallMillis)
-            throws FailureException {
-        ByteString key =
-                ReplicationAnswerCodec.share(group == null ? change.key().bytes() : KeySpace.KEYS.nameOf(change.key()));
-        Change.Builder message = key.isValidUtf8()
-                ? Change.newBuilder().setKeyBytes(key)
-                : Change.newBuilder().setRawKey(key);
-        if (group != null) {
-            group.entries().keySet().forEach(each -> message.addEntries(TransactionCodec.entry(group, each)));
-            return message.setKind(group.entries().isEmpty() ? Kind.DELETED : Kind.WRITTEN);
-        }
+    private static Change.Builder encode(WatchAnswer.OfKey change) {
+        Change.Builder message =
+                named(change.key().bytes(), change.partition(), change.dot()).setKind(Kind.DELETED);
         if (change.wallMillis() != 0) {
             message.setTime(TimeCodec.timestamp(change.wallMillis()));
         }
-        Content content = content(change.row().liveAt(message.hasTime() ? change.wallMillis() : wallMillis));
-        message.setKind(Kind.DELETED);
-        if (!content.isEmpty()) {
-            message.setKind(Kind.WRITTEN).setContent(ContentCodec.encode(content));
+        if (!change.content().isEmpty()) {
+            message.setKind(Kind.WRITTEN).setContent(ContentCodec.encode(change.content()));
         }
         return change.isExpiry() ? message.setKind(Kind.EXPIRED) : message;
     }
 
-    static Content content(Row row) throws FailureException {
-        try {
-            return Content.of(row.leaves());
-        } catch (MalformedException e) {
-            throw new FailureException(FailureMessages.unknownType("The watch", String.valueOf(e.getMessage())));
-        }
+    private static Change.Builder encode(WatchAnswer.OfGroup change) {
+        Change.Builder message = named(change.name(), change.partition(), change.dot());
+        change.entries().forEach((key, entry) -> message.addEntries(TransactionCodec.entry(key, entry)));
+        return message.setKind(change.isDeleted() ? Kind.DELETED : Kind.WRITTEN);
+    }
+
+    private static Change.Builder named(Bytes name, PartitionId partition, Optional<Dot> dot) {
+        ByteString key = ReplicationAnswerCodec.share(name);
+        Change.Builder message = Change.newBuilder()
+                .setId(dot.map(event -> partition.number() + "/" + event).orElse(""));
+        return key.isValidUtf8() ? message.setKeyBytes(key) : message.setRawKey(key);
     }
 }

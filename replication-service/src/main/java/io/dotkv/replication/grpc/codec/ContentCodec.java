@@ -19,7 +19,6 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
-import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.KeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.SortedSet;
@@ -32,8 +31,7 @@ public final class ContentCodec {
     private ContentCodec() {}
 
     /** The answer to a read, unless it is larger than the client takes. */
-    public static ReadResponse read(Operation.Read read, Result<KeyContent> result) throws FailureException {
-        KeyContent answered = FailureException.valueOf(result);
+    public static ReadResponse read(Operation.Read read, KeyContent answered) throws FailureException {
         ReadResponse response = ReadResponse.newBuilder()
                 .setPresence(answered.content().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
                 .setContent(encode(answered.content()))
@@ -92,7 +90,7 @@ public final class ContentCodec {
                 : RegisterValue.newBuilder().setRawValue(bytes).build();
     }
 
-    private static SetValue set(SortedSet<Bytes> elements) {
+    public static SetValue set(SortedSet<Bytes> elements) {
         SetValue.Builder set = SetValue.newBuilder();
         for (Bytes element : elements) {
             ByteString bytes = share(element);

@@ -1,6 +1,5 @@
 package io.dotkv.replication.grpc.codec;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -10,10 +9,11 @@ import io.dotkv.proto.replication.v1.ConvergeResponse;
 import io.dotkv.proto.replication.v1.Convergence;
 import io.dotkv.proto.replication.v1.ConvergingNode;
 import io.dotkv.proto.replication.v1.GetPullsResponse;
+import io.dotkv.replication.api.AdminOperation;
 import io.dotkv.replication.api.ConvergenceGoal;
 import io.dotkv.replication.api.ConvergenceReport;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationStatus;
-import io.dotkv.replication.api.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -22,23 +22,21 @@ import java.util.concurrent.TimeUnit;
 public final class ConvergenceCodec {
     private ConvergenceCodec() {}
 
-    /** The goal of a request; empty in one that begins. */
-    public static Optional<ConvergenceGoal> decode(ConvergeRequest request) throws FailureException {
-        ByteString goal = request.getGoal();
-        if (goal.isEmpty()) {
-            return Optional.empty();
-        }
+    public static Operation<ConvergenceReport> decode(ConvergeRequest request) {
+        RequestCheck check = new RequestCheck("The convergence");
+        Optional<ConvergenceGoal> goal = Optional.empty();
         try {
-            return Optional.of(ConvergenceGoal.decode(Bytes.wrap(goal.toByteArray())));
+            if (!request.getGoal().isEmpty()) {
+                goal = Optional.of(
+                        ConvergenceGoal.decode(Bytes.wrap(request.getGoal().toByteArray())));
+            }
         } catch (MalformedException e) {
-            RequestCheck check = new RequestCheck("The convergence");
             check.wrong("goal", "is none that a node gave (" + e.getMessage() + "); leave it empty to begin");
-            throw check.failure();
         }
+        return check.passed(new AdminOperation.Converge(goal));
     }
 
-    public static ConvergeResponse encode(Result<ConvergenceReport> result) throws FailureException {
-        ConvergenceReport reported = FailureException.valueOf(result);
+    public static ConvergeResponse encode(ConvergenceReport reported) {
         ConvergeResponse.Builder response = ConvergeResponse.newBuilder()
                 .setConvergence(reported.isReached() ? Convergence.CONVERGED : Convergence.NOT_CONVERGED)
                 .setGoal(

@@ -13,15 +13,13 @@ import io.dotkv.proto.replication.v1.Vote;
 import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.KeyExplanation.Copy;
 import io.dotkv.replication.api.KeyExplanation.Placed;
-import io.dotkv.replication.api.Result;
 import java.util.List;
 
 /** Encodes explanations of keys. Any thread. */
 public final class ExplainCodec {
     private ExplainCodec() {}
 
-    public static ExplainResponse encode(Key key, Result<KeyExplanation> result, Form form) throws FailureException {
-        KeyExplanation explained = FailureException.valueOf(result);
+    public static ExplainResponse encode(Key key, KeyExplanation explained, Form form) throws FailureException {
         ExplainResponse.Builder response = ExplainResponse.newBuilder()
                 .setPartition(explained.partition().number())
                 .setUnlistedValues(explained.unlisted())

@@ -27,62 +27,61 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.route.KeyText;
 import java.util.List;
+import java.util.Optional;
 
 /** Encodes answers. Any thread. */
 public final class ReplicationAnswerCodec {
     private ReplicationAnswerCodec() {}
 
-    public static ExpireResponse expire(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
+    public static ExpireResponse expire(AppliedWrite applied) {
         return ExpireResponse.newBuilder()
-                .addAllAcknowledgedBy(names(applied(write, result).acknowledgedBy()))
+                .addAllAcknowledgedBy(names(applied.acknowledgedBy()))
                 .build();
     }
 
-    public static PutResponse put(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
-        if (result instanceof Result.NotApplied<AppliedWrite> refused
-                && refused.failure().reason() == Failure.Reason.CONDITION_FAILED) {
-            return PutResponse.newBuilder().setConditionFailed(true).build();
+    /** A put whose condition does not hold has a response too. */
+    public static Result<PutResponse> put(Operation<AppliedWrite> put, Result<AppliedWrite> result)
+            throws FailureException {
+        if (!(result instanceof Result.NotApplied<AppliedWrite>(Failure failure)
+                && failure.detail() instanceof Failure.Current(Optional<PlainValues> current))) {
+            return result.map(applied -> put(put.requestId(), applied));
         }
-        AppliedWrite applied = applied(write, result);
+        PutResponse.Builder response = PutResponse.newBuilder().setConditionFailed(true);
+        if (current.isPresent()) {
+            response.setCurrent(get(((Operation.Write) put).key(), current.get(), Form.FORM_UNSPECIFIED));
+        }
+        return new Result.Done<>(response.build());
+    }
+
+    private static PutResponse put(String requestId, AppliedWrite applied) {
         return PutResponse.newBuilder()
                 .setContext(applied.context().text())
                 .setReplaced(applied.replaced())
-                .setRequestId(write.requestId())
+                .setRequestId(requestId)
                 .addAllAcknowledgedBy(names(applied.acknowledgedBy()))
                 .addAllFallbacks(names(applied.fallbacks()))
                 .build();
     }
 
-    public static UpdateResponse update(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
-        AppliedWrite applied = applied(write, result);
+    public static UpdateResponse update(String requestId, AppliedWrite applied) {
         return UpdateResponse.newBuilder()
-                .setRequestId(write.requestId())
+                .setRequestId(requestId)
                 .addAllAcknowledgedBy(names(applied.acknowledgedBy()))
                 .addAllFallbacks(names(applied.fallbacks()))
                 .build();
     }
 
-    public static DeleteResponse delete(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
-        AppliedWrite applied = applied(write, result);
+    public static DeleteResponse delete(String requestId, AppliedWrite applied) {
         return DeleteResponse.newBuilder()
                 .setContext(applied.context().text())
                 .setReplaced(applied.replaced())
-                .setRequestId(write.requestId())
+                .setRequestId(requestId)
                 .addAllAcknowledgedBy(names(applied.acknowledgedBy()))
                 .addAllFallbacks(names(applied.fallbacks()))
                 .build();
     }
 
-    private static AppliedWrite applied(Operation.Write write, Result<AppliedWrite> result) throws FailureException {
-        return switch (result) {
-            case Result.Done<AppliedWrite>(AppliedWrite applied) -> applied;
-            case Result.Failed<AppliedWrite> failed ->
-                throw new FailureException(StatusTable.ofWrite(failed, write.requestId()));
-        };
-    }
-
-    public static GetResponse get(Key key, Result<PlainValues> result, Form form) throws FailureException {
-        PlainValues answered = FailureException.valueOf(result);
+    public static GetResponse get(Key key, PlainValues answered, Form form) throws FailureException {
         GetResponse.Builder response = GetResponse.newBuilder()
                 .setPresence(answered.values().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
                 .setContext(answered.context().text())
@@ -95,8 +94,7 @@ public final class ReplicationAnswerCodec {
         return response.build();
     }
 
-    public static ScanResponse scan(Result<ScanPage> result, ScanRequest request) throws FailureException {
-        ScanPage scanned = FailureException.valueOf(result);
+    public static ScanResponse scan(ScanPage scanned, ScanRequest request) throws FailureException {
         ScanResponse.Builder response = ScanResponse.newBuilder();
         scanned.next().ifPresent(token -> response.setNextPageToken(token.text()));
         if (request.getCountOnly()) {

@@ -13,11 +13,16 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.UpdateRequest;
+import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.KeyContent;
+import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PageToken;
+import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.ScanPage;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.ScanRange;
 import java.util.List;
@@ -30,11 +35,6 @@ import java.util.function.Supplier;
 public final class ReplicationRequestCodec {
     private static final int MAX_PAGE = 10_000;
     private static final int DEFAULT_PAGE = 1_000;
-
-    /** What gRPC clients take unless they are told otherwise. */
-    private static final int DEFAULT_ANSWER_BYTES = 4 << 20;
-
-    private static final int MIN_ANSWER_BYTES = 64 << 10;
 
     private final int maxValueBytes;
     private final boolean isSloppy;
@@ -53,8 +53,8 @@ public final class ReplicationRequestCodec {
         this.requestIds = requestIds;
     }
 
-    public Operation.Write decode(PutRequest request, long deadlineNanos) throws FailureException {
-        RequestCheck check = new RequestCheck("The put", true);
+    public Operation<AppliedWrite> decode(PutRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The put");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Bytes value = switch (request.getValueFormCase()) {
@@ -76,8 +76,8 @@ public final class ReplicationRequestCodec {
                         wallMillis,
                         check),
                 expected(request, check));
-        return new Operation.Write(check.passed(key), put, level, requestId, deadlineNanos)
-                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy);
+        return check.passed(new Operation.Write(key, put, level, requestId, deadlineNanos)
+                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy));
     }
 
     private static Mutation.Expected expected(PutRequest request, RequestCheck check) {
@@ -90,8 +90,8 @@ public final class ReplicationRequestCodec {
         return new Mutation.Expected(request.getIfAbsent(), request.getIfFound(), request.getIfContext());
     }
 
-    public Operation.Write decode(ExpireRequest request, long deadlineNanos) throws FailureException {
-        RequestCheck check = new RequestCheck("The change of expiry", true);
+    public Operation<AppliedWrite> decode(ExpireRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The change of expiry");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Update renewal = Update.renewal(TimeCodec.expiry(
@@ -100,56 +100,45 @@ public final class ReplicationRequestCodec {
                 wallMillis,
                 check));
         Consistency level = check.level(request.getConsistency());
-        return new Operation.Write(
-                check.passed(key), new Mutation.Typed<>(renewal), level, requestIds.get(), deadlineNanos);
+        return check.passed(
+                new Operation.Write(key, new Mutation.Typed<>(renewal), level, requestIds.get(), deadlineNanos));
     }
 
-    public Operation.Write decode(DeleteRequest request, long deadlineNanos) throws FailureException {
-        RequestCheck check = new RequestCheck("The delete", true);
+    public Operation<AppliedWrite> decode(DeleteRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The delete");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Consistency level = check.level(request.getConsistency());
         String requestId = requestId(request.getRequestId(), check);
-        return new Operation.Write(
-                        check.passed(key),
-                        Optional.empty(),
-                        context(request.getContext()),
-                        level,
-                        requestId,
-                        deadlineNanos)
-                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy);
+        return check.passed(new Operation.Write(
+                        key, Optional.empty(), context(request.getContext()), level, requestId, deadlineNanos)
+                .sloppy(request.hasSloppy() ? request.getSloppy() : isSloppy));
     }
 
-    public Operation.Read decode(GetRequest request, long deadlineNanos) throws FailureException {
+    public Operation<PlainValues> decode(GetRequest request, long deadlineNanos) {
         RequestCheck check = new RequestCheck("The get");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Consistency level = check.level(request.getConsistency());
         check.form(request.getForm());
         Portion portion = new Portion(
-                answerBytes(request.getMaxAnswerBytes(), check),
+                check.answerBytes(request.getMaxAnswerBytes()),
                 check.dots(request.getDotsList()),
                 request.getMaxAnswerBytes() != 0 || request.getDotsCount() > 0);
-        return new Operation.Read(
-                check.passed(key),
-                level,
-                context(request.getContext()),
-                request.getMonotonic(),
-                portion,
-                deadlineNanos);
+        return check.passed(new Operation.Read(
+                key, level, context(request.getContext()), request.getMonotonic(), portion, deadlineNanos));
     }
 
-    /** The key that is asked about. */
-    public Key decode(ExplainRequest request) throws FailureException {
+    public Operation<KeyExplanation> decode(ExplainRequest request) {
         RequestCheck check = new RequestCheck("The explanation");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         check.form(request.getForm());
-        return check.passed(key);
+        return check.passed(new Operation.Explain(key));
     }
 
-    public Operation.Write decode(UpdateRequest request, long deadlineNanos) throws FailureException {
-        RequestCheck check = new RequestCheck("The update", true);
+    public Operation<AppliedWrite> decode(UpdateRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The update");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         List<Step> steps = new ReplicationUpdateCodec(check, maxValueBytes).steps(request);
@@ -160,25 +149,26 @@ public final class ReplicationRequestCodec {
                 check);
         Consistency level = check.level(request.getConsistency());
         String requestId = requestId(request.getRequestId(), check);
-        return new Operation.Write(
-                check.passed(key),
-                new Mutation.Typed<>(new Update(steps, expiresMillis)),
+        return check.passed(new Operation.Write(
+                key,
+                new Mutation.Typed<>(check.isValid() ? new Update(steps, expiresMillis) : Update.renewal(0)),
                 level,
                 requestId,
                 deadlineNanos,
-                request.hasSloppy() ? request.getSloppy() : isSloppy);
+                request.hasSloppy() ? request.getSloppy() : isSloppy));
     }
 
-    public Operation.Read decode(ReadRequest request, long deadlineNanos) throws FailureException {
+    public Operation<KeyContent> decode(ReadRequest request, long deadlineNanos) {
         RequestCheck check = new RequestCheck("The read");
         Key key = check.key(
                 request.hasKey() ? request.getKeyBytes() : null, request.hasRawKey() ? request.getRawKey() : null);
         Consistency level = check.level(request.getConsistency());
-        Portion portion = new Portion(answerBytes(request.getMaxAnswerBytes(), check), Set.of());
-        return new Operation.Read(check.passed(key), level, Optional.empty(), false, portion, deadlineNanos);
+        Portion portion = new Portion(check.answerBytes(request.getMaxAnswerBytes()), Set.of());
+        return check.passed(new Operation.ReadContent(
+                new Operation.Read(key, level, Optional.empty(), false, portion, deadlineNanos)));
     }
 
-    public Operation.Scan decode(ScanRequest request, long deadlineNanos) throws FailureException {
+    public Operation<ScanPage> decode(ScanRequest request, long deadlineNanos) {
         RequestCheck check = new RequestCheck("The scan");
         Bytes prefix =
                 check.unreserved("prefix", check.partOfKey("prefix", request.getPrefixBytes(), request.getRawPrefix()));
@@ -197,10 +187,10 @@ public final class ReplicationRequestCodec {
         check.form(request.getForm());
         // A client that knows one of these fields also knows left_out.
         boolean mayOmit = request.getMaxAnswerBytes() != 0 || request.getWithContent() || !range.equals(ScanRange.ALL);
-        Portion portion = new Portion(answerBytes(request.getMaxAnswerBytes(), check), Set.of(), mayOmit);
-        check.passed();
+        Portion portion = new Portion(check.answerBytes(request.getMaxAnswerBytes()), Set.of(), mayOmit);
+
         String page = request.getPageToken();
-        return new Operation.Scan(
+        return check.passed(new Operation.Scan(
                 prefix,
                 page.isEmpty() ? Optional.empty() : Optional.of(new PageToken(page)),
                 request.getPageSize() == 0 ? DEFAULT_PAGE : request.getPageSize(),
@@ -208,7 +198,7 @@ public final class ReplicationRequestCodec {
                 portion,
                 request.getWithContent(),
                 deadlineNanos,
-                range);
+                range));
     }
 
     private static ScanRange range(ScanRequest request, RequestCheck check) {
@@ -220,22 +210,11 @@ public final class ReplicationRequestCodec {
         return new ScanRange(start, end, request.getReverse());
     }
 
-    /** The get as a part of a batch or of a conditional put. Clients that know these also know left_out. */
+    /** The get as a part of a batch. Clients that know batches also know left_out. */
     public static GetRequest allowingParts(GetRequest get) {
         return get.getMaxAnswerBytes() == 0
-                ? get.toBuilder().setMaxAnswerBytes(DEFAULT_ANSWER_BYTES).build()
+                ? get.toBuilder().setMaxAnswerBytes(Portion.USUAL_BYTES).build()
                 : get;
-    }
-
-    /** How large an answer may be. */
-    static int answerBytes(int given, RequestCheck check) {
-        if (given != 0 && (given < MIN_ANSWER_BYTES || given > Portion.MOST_BYTES)) {
-            check.wrong(
-                    "max_answer_bytes",
-                    "is " + Integer.toUnsignedString(given) + " and may be " + MIN_ANSWER_BYTES + " to "
-                            + Portion.MOST_BYTES + ", or 0 for " + DEFAULT_ANSWER_BYTES);
-        }
-        return given == 0 ? DEFAULT_ANSWER_BYTES : given;
     }
 
     private static Optional<ContextToken> context(String text) {

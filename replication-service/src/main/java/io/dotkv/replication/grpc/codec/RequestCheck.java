@@ -2,13 +2,15 @@ package io.dotkv.replication.grpc.codec;
 
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
-import com.google.rpc.BadRequest.FieldViolation;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Portion;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,28 +19,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the invalid fields of one request. One thread. */
+/** Collects the invalid fields of one request. It gives a stand-in for each, so that decoding can go on and the request
+ * still names its keys. One thread. */
 public final class RequestCheck {
     private static final int ENOUGH_CHARS = 400;
+    private static final int MIN_ANSWER_BYTES = 64 << 10;
     private static final int MAX_REQUEST_ID = 64;
     private static final Pattern DOT = Pattern.compile("(\\d{1,9})\\.(\\d{1,9}):(\\d{1,18})");
     private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
 
     private final String subject;
-    private final boolean isWrite;
+    private boolean lacksKey;
     private int toldChars;
-    private @Nullable List<FieldViolation> violations;
+    private @Nullable List<Failure.Violation> violations;
 
-    /** Of a request that writes nothing. */
     public RequestCheck(String subject) {
-        this(subject, false);
-    }
-
-    public RequestCheck(String subject, boolean isWrite) {
         this.subject = subject;
-        this.isWrite = isWrite;
     }
 
     /** Notes what is wrong with a field. The first of very many are enough, and fit into the trailer of a call. */
@@ -50,14 +49,10 @@ public final class RequestCheck {
             return;
         }
         toldChars += field.length() + description.length();
-        violations.add(FieldViolation.newBuilder()
-                .setField(field)
-                .setDescription(description)
-                .build());
+        violations.add(new Failure.Violation(field, description));
     }
 
     /** The key, which a request has as text or as bytes. */
-    @Nullable
     public Key key(@Nullable ByteString text, @Nullable ByteString raw) {
         if (text != null) {
             return key("key", text);
@@ -66,15 +61,24 @@ public final class RequestCheck {
             return key("raw_key", raw);
         }
         wrong("key", "is missing: set key, or raw_key for bytes");
-        return null;
+        return standIn(ByteString.EMPTY);
     }
 
-    private @Nullable Key key(String field, ByteString key) {
+    private Key key(String field, ByteString key) {
         if (key.isEmpty() || key.size() > Key.MAX_BYTES) {
             wrong(field, "has 1 to " + Key.MAX_BYTES + " bytes, not " + key.size());
-            return null;
+            return standIn(key);
         }
         return new Key(unreserved(field, Bytes.wrap(key.toByteArray())));
+    }
+
+    private Key standIn(ByteString key) {
+        lacksKey = key.isEmpty();
+        return lacksKey ? Key.of("?") : new Key(first(Key.MAX_BYTES, key));
+    }
+
+    private static Bytes first(int maxBytes, ByteString bytes) {
+        return Bytes.wrap((bytes.size() > maxBytes ? bytes.substring(0, maxBytes) : bytes).toByteArray());
     }
 
     /** A key or a prefix, which must not select internal rows. */
@@ -90,9 +94,8 @@ public final class RequestCheck {
         ByteString given = raw.isEmpty() ? text : raw;
         if (given.size() > Key.MAX_BYTES) {
             wrong(field, "has " + given.size() + " bytes, and keys have no more than " + Key.MAX_BYTES);
-            return Bytes.EMPTY;
         }
-        return Bytes.wrap(given.toByteArray());
+        return first(Key.MAX_BYTES, given);
     }
 
     Consistency level(io.dotkv.proto.replication.v1.Consistency level) {
@@ -133,23 +136,38 @@ public final class RequestCheck {
                 Long.parseLong(parts.group(3)));
     }
 
-    public void passed() throws FailureException {
-        if (violations != null) {
-            throw failure();
+    /** How large an answer may be. */
+    public int answerBytes(int given) {
+        if (given != 0 && (given < MIN_ANSWER_BYTES || given > Portion.MOST_BYTES)) {
+            wrong(
+                    "max_answer_bytes",
+                    "is " + Integer.toUnsignedString(given) + " and may be " + MIN_ANSWER_BYTES + " to "
+                            + Portion.MOST_BYTES + ", or 0 for " + Portion.USUAL_BYTES);
         }
+        return given == 0 ? Portion.USUAL_BYTES : given;
     }
 
-    /** With all that was noted. */
-    FailureException failure() {
-        return new FailureException(StatusTable.invalid(subject, violations == null ? List.of() : violations, isWrite));
+    public boolean isValid() {
+        return violations == null;
     }
 
-    public Key passed(@Nullable Key key) throws FailureException {
-        passed();
-        if (key == null) {
-            throw new IllegalStateException("a request without a key has passed");
+    /**
+     * The operation if all fields were valid. Otherwise one that names the same keys, and fails with all that was
+     * noted.
+     */
+    public <R> Operation<R> passed(Operation<R> operation) {
+        if (violations == null) {
+            return operation;
         }
-        return key;
+        String fields = violations.stream()
+                .map(each -> each.field() + " " + each.description())
+                .collect(Collectors.joining("; "));
+        return new Operation.Invalid<>(
+                new Failure(
+                        Failure.Reason.INVALID_REQUEST,
+                        subject + " was refused and nothing was done: " + fields + ". Correct the request.",
+                        new Failure.Violations(violations)),
+                lacksKey ? List.of(operation.access().getFirst().role().on(Bytes.EMPTY)) : operation.access());
     }
 
     /** The name of a strict key, or of something else that is kept as one. */
@@ -179,8 +197,7 @@ public final class RequestCheck {
     public Bytes value(String field, ByteString value, int maxBytes) {
         if (value.size() > maxBytes) {
             wrong(field, "has " + value.size() + " bytes, which is over this server's limit of " + maxBytes);
-            return Bytes.EMPTY;
         }
-        return Bytes.wrap(value.toByteArray());
+        return first(maxBytes, value);
     }
 }

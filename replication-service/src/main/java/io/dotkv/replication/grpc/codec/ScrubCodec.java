@@ -4,16 +4,19 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.proto.replication.v1.ScrubFinding;
 import io.dotkv.proto.replication.v1.ScrubRequest;
 import io.dotkv.proto.replication.v1.ScrubResponse;
+import io.dotkv.replication.api.AdminOperation;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubReport;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Decodes the request for a scrub, and encodes its reports. */
 public final class ScrubCodec {
     private ScrubCodec() {}
 
-    public static ScrubJob decode(ScrubRequest request) throws FailureException {
+    public static Operation<ScrubReport> decode(ScrubRequest request, Consumer<ScrubReport> progress) {
         RequestCheck check = new RequestCheck("The scrub");
         Set<PartitionId> partitions = new TreeSet<>();
         for (int number : request.getPartitionsList()) {
@@ -26,8 +29,7 @@ public final class ScrubCodec {
         if (request.getBytesPerSecond() < 0) {
             check.wrong("bytes_per_second", "is too large");
         }
-        check.passed();
-        return new ScrubJob(partitions, request.getBytesPerSecond());
+        return check.passed(new AdminOperation.Scrub(new ScrubJob(partitions, request.getBytesPerSecond()), progress));
     }
 
     /** A report with the findings from the given number on, which were not sent yet. */

@@ -1,14 +1,16 @@
 package io.dotkv.replication.grpc.stream;
 
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.AnswerSpace;
 import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.feed.AnswerSpace;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * The answers of one call, each sent when the client has taken the one before. After the end of the call its space
@@ -20,11 +22,14 @@ public final class AnswerStream<T> {
     private final ServerCallStreamObserver<T> out;
     private final StreamBudget.Share space;
     private final Scheduler scheduler;
+    private final Consumer<Failure> unsent;
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private volatile CompletableFuture<Boolean> taken = CompletableFuture.completedFuture(true);
     private boolean isOver;
 
-    public AnswerStream(StreamObserver<T> call, StreamBudget budget) {
+    /** @param unsent is told why the stream gives up */
+    public AnswerStream(StreamObserver<T> call, StreamBudget budget, Consumer<Failure> unsent) {
+        this.unsent = unsent;
         this.out = (ServerCallStreamObserver<T>) call;
         this.space = budget.new Share();
         this.scheduler = budget.scheduler();
@@ -36,6 +41,11 @@ public final class AnswerStream<T> {
     /** To be reserved before an answer is sent, and released when that is taken. */
     public AnswerSpace space() {
         return space;
+    }
+
+    /** Whether the client has taken what was sent. */
+    public boolean isReady() {
+        return out.isReady();
     }
 
     /** Completes when no more can be sent. */
@@ -61,7 +71,7 @@ public final class AnswerStream<T> {
     public CompletionStage<Boolean> send(T answer, long patienceNanos, Failure unread) {
         CompletableFuture<Boolean> next = send(answer).toCompletableFuture();
         if (!next.isDone()) {
-            Scheduler.Cancellable patience = scheduler.schedule(() -> fail(unread), patienceNanos);
+            Scheduler.Cancellable patience = scheduler.schedule(() -> giveUp(unread), patienceNanos);
             var _ = next.thenRun(patience::cancel);
         }
         return next;
@@ -75,8 +85,12 @@ public final class AnswerStream<T> {
         });
     }
 
-    public void fail(Failure failure) {
-        fail(StatusTable.of(failure));
+    /** Ends the stream for a reason of its own. */
+    public void giveUp(Failure failure) {
+        end(() -> {
+            unsent.accept(failure);
+            out.onError(StatusProto.toStatusRuntimeException(StatusTable.of(new Result.NotApplied<>(failure))));
+        });
     }
 
     public void fail(com.google.rpc.Status status) {

@@ -3,7 +3,7 @@ package io.dotkv.replication.grpc.stream;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.replication.feed.AnswerSpace;
+import io.dotkv.replication.api.AnswerSpace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

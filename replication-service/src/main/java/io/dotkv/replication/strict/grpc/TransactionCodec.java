@@ -1,10 +1,9 @@
 package io.dotkv.replication.strict.grpc;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Key;
 import io.dotkv.proto.strict.v1.BatchRequest;
-import io.dotkv.proto.strict.v1.BatchResponse;
 import io.dotkv.proto.strict.v1.Condition;
 import io.dotkv.proto.strict.v1.DeleteRequest;
 import io.dotkv.proto.strict.v1.Entry;
@@ -13,27 +12,22 @@ import io.dotkv.proto.strict.v1.IncrementRequest;
 import io.dotkv.proto.strict.v1.Operation;
 import io.dotkv.proto.strict.v1.PutRequest;
 import io.dotkv.proto.strict.v1.Result;
-import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
-import io.dotkv.replication.grpc.codec.StatusTable;
 import io.dotkv.replication.grpc.codec.TimeCodec;
-import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.storage.api.strict.Group;
-import io.dotkv.storage.api.strict.KeySpace;
-import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Collects the operations of one request into a transaction, checks them, and encodes the result. */
+/** Collects the operations of one request into a transaction, checks them, and encodes the parts of its result. */
 public final class TransactionCodec {
     private static final int MAX_OPERATIONS = 128;
 
-    private final RequestCheck check = new RequestCheck("The strict write", true);
+    private final RequestCheck check = new RequestCheck("The strict write");
     private final int maxValueBytes;
     private final Set<Bytes> keys = new LinkedHashSet<>();
     private final List<Transaction.Condition> conditions = new ArrayList<>();
@@ -138,66 +132,45 @@ public final class TransactionCodec {
         return isSet ? TimeCodec.millis("ttl", ttl, check) : 0;
     }
 
-    /** The row of the group, if the whole request is valid. */
-    Key row(String requestId) throws FailureException {
-        check.requestId(requestId);
-        if (keys.size() > 1 && keys.stream().map(KeySpace::groupOf).distinct().count() > 1) {
+    /** @param showsCurrent whether the client is to see the keys unless the changes are applied */
+    io.dotkv.replication.api.Operation<StrictOperation.Verdict> operation(
+            boolean showsCurrent, String requestId, long deadlineNanos) {
+        StrictOperation.Transact transact = new StrictOperation.Transact(
+                new Transaction(conditions, changes),
+                showsCurrent ? List.copyOf(keys) : List.of(),
+                check.requestId(requestId),
+                deadlineNanos);
+        if (keys.size() > 1 && transact.groups().size() > 1) {
             check.wrong(
                     "operations", "has keys of several groups: give all keys the same tag, as in {acct}a and {acct}b");
         }
-        check.passed();
-        return KeySpace.KEYS.row(KeySpace.groupOf(keys.iterator().next()));
+        return check.passed(transact);
     }
 
-    Transaction transaction() {
-        return new Transaction(conditions, changes);
+    static Result result(StrictOperation.Verdict verdict) {
+        return switch (verdict.status()) {
+            case APPLIED -> Result.APPLIED;
+            case CONDITION_FAILED -> Result.CONDITION_FAILED;
+            case OUT_OF_BOUNDS -> Result.OUT_OF_BOUNDS;
+            case NOT_A_NUMBER, GROUP_FULL -> throw new IllegalArgumentException("a failure is no verdict");
+        };
     }
 
-    BatchResponse encode(Chosen chosen, String requestId) throws FailureException {
-        Receipt.Status status = chosen.receipt()
-                .map(Receipt::status)
-                .orElseGet(() ->
-                        chosen.group().holds(conditions) ? Receipt.Status.APPLIED : Receipt.Status.CONDITION_FAILED);
-        BatchResponse.Builder response = BatchResponse.newBuilder()
-                .setResult(
-                        switch (status) {
-                            case APPLIED -> Result.APPLIED;
-                            case CONDITION_FAILED -> Result.CONDITION_FAILED;
-                            case OUT_OF_BOUNDS -> Result.OUT_OF_BOUNDS;
-                            case NOT_A_NUMBER ->
-                                throw impossible("the value is not a decimal number of 64 bits", requestId);
-                            case GROUP_FULL ->
-                                throw impossible(
-                                        "a group holds at most " + Group.MAX_KEYS + " keys and " + Group.MAX_BYTES
-                                                + " bytes",
-                                        requestId);
-                        });
-        chosen.receipt()
-                .filter(Receipt::isApplied)
-                .ifPresentOrElse(
-                        receipt -> response.setVersion(receipt.version()).addAllNumbers(receipt.numbers()),
-                        () -> keys.forEach(key -> response.addCurrent(entry(chosen.group(), key))));
-        return response.build();
+    static List<Entry> current(StrictOperation.Verdict verdict) {
+        return Lists.transform(verdict.current(), TransactionCodec::entry);
     }
 
-    private static FailureException impossible(String why, String requestId) {
-        return new FailureException(StatusTable.ofWrite(
-                new io.dotkv.replication.api.Result.NotApplied<>(new Failure(
-                        Failure.Reason.CHANGE_IMPOSSIBLE, "The strict write was not applied: " + why + ".")),
-                requestId));
-    }
-
-    /** A key of a group as a message, also if it has no value. */
-    public static Entry entry(Group group, Bytes key) {
-        return group.entry(key)
-                .map(entry -> entry(key, entry))
+    /** A key as a message, also if it has no value. */
+    static Entry entry(StrictOperation.Entry entry) {
+        return entry.value()
+                .map(value -> entry(entry.key(), value))
                 .orElseGet(() -> Entry.newBuilder()
-                        .setKeyBytes(ReplicationAnswerCodec.share(key))
+                        .setKeyBytes(ReplicationAnswerCodec.share(entry.key()))
                         .setVersion(0)
                         .build());
     }
 
-    static Entry entry(Bytes key, Group.Entry entry) {
+    public static Entry entry(Bytes key, Group.Entry entry) {
         Entry.Builder message = Entry.newBuilder().setKeyBytes(ReplicationAnswerCodec.share(key));
         ByteString value = ReplicationAnswerCodec.share(entry.value());
         (value.isValidUtf8() ? message.setValueBytes(value) : message.setRawValue(value)).setVersion(entry.version());

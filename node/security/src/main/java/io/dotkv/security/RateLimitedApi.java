@@ -1,0 +1,27 @@
+package io.dotkv.security;
+
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.tls.DeniedException;
+import java.util.concurrent.CompletionStage;
+
+/** Counts each key that an operation names as one request of its user, and refuses what exceeds the user's rate. */
+record RateLimitedApi(AccessControl control, ClientApi next) implements ClientApi {
+
+    @Override
+    public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+        Caller caller = Login.callerOf(context.caller());
+        if (caller.user().getLimits().getRequestsPerSecond() != 0 && !(operation instanceof Operation.Session)) {
+            try {
+                control.quotaOf(caller.user())
+                        .takeRequests(
+                                caller.user(), Math.max(1, operation.access().size()), System.nanoTime());
+            } catch (DeniedException denial) {
+                return AuthorizedApi.refuse(control, context, denial);
+            }
+        }
+        return next.execute(context, operation);
+    }
+}

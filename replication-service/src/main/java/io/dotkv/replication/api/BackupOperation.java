@@ -1,0 +1,68 @@
+package io.dotkv.replication.api;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.Access.Role;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** A step of a backup, which an operator may take, or of a restore, which takes an admin. */
+public sealed interface BackupOperation<R> extends Operation<R> {
+
+    @Override
+    default List<Access> access() {
+        return switch (this) {
+            case DescribeSource _, ReadSnapshot _, RecordBackup _ -> List.of(Role.OPERATE.anywhere());
+            case BeginRestore _, RestoreRows _ -> List.of(Role.ADMIN.anywhere());
+        };
+    }
+
+    /** Describes this cluster. */
+    record DescribeSource(long deadlineNanos) implements BackupOperation<Source> {}
+
+    /**
+     * A cluster as its backups record it.
+     *
+     * @param tokenBound above its fencing tokens
+     */
+    record Source(String clusterId, int partitions, long tokenBound) {}
+
+    /**
+     * Passes all rows of a partition to a taker. They count only if the result is done.
+     *
+     * @param attempt selects the preferred replica
+     * @param taker completes with true when more rows may follow, and with false when the client is gone
+     */
+    record ReadSnapshot(
+            String clusterId, int partition, int attempt, Function<List<KeyedRow>, CompletionStage<Boolean>> taker)
+            implements BackupOperation<Snapshot> {
+
+        @Override
+        public boolean lasts() {
+            return true;
+        }
+    }
+
+    /** A complete snapshot, which has what was acknowledged before this wall time. */
+    record Snapshot(NodeId node, long wallMillis, DotSet clock) {}
+
+    /** Notes a complete backup of this cluster. Returns whether it is the newest. */
+    record RecordBackup(String clusterId, long startedMillis, long deadlineNanos) implements BackupOperation<Boolean> {}
+
+    /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */
+    record BeginRestore(RestoreJob job, long deadlineNanos) implements BackupOperation<String> {}
+
+    /** Restores the next rows of a partition of the backup, at least one and ascending. */
+    record RestoreRows(RestoreJob job, String clusterId, int partition, List<KeyedRow> rows, long deadlineNanos)
+            implements BackupOperation<Restored> {}
+
+    /**
+     * The result of restoring some rows.
+     *
+     * @param doneUpTo the rows up to this key need not be sent
+     */
+    record Restored(List<RestoreResult> rows, Bytes doneUpTo) {}
+}

@@ -1,0 +1,109 @@
+package io.dotkv.replication.api;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.replication.api.Access.Role;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Receipt;
+import io.dotkv.storage.api.strict.Transaction;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A linearizable operation on strict keys or a sequence. */
+public sealed interface StrictOperation<R> extends Operation<R> {
+
+    /** A strict key, with its value if it has one. */
+    record Entry(Bytes key, Optional<Group.Entry> value) {}
+
+    /** Reads a key. */
+    record Get(Bytes key, long deadlineNanos) implements StrictOperation<Entry> {
+
+        @Override
+        public List<Access> access() {
+            return List.of(Role.READ.on(key));
+        }
+    }
+
+    /**
+     * Applies a transaction to keys of one group.
+     *
+     * @param shown the keys whose present values the result has, unless changes were applied
+     * @param requestId makes a retry the same transaction; empty for none
+     */
+    record Transact(Transaction transaction, List<Bytes> shown, String requestId, long deadlineNanos)
+            implements StrictOperation<Verdict> {
+
+        /** One for each key. A condition and a sum tell about the value, too. */
+        @Override
+        public List<Access> access() {
+            Map<Bytes, Role> roles = new LinkedHashMap<>();
+            shown.forEach(key -> roles.put(key, Role.READ));
+            transaction.conditions().forEach(condition -> roles.put(condition.key(), Role.READ));
+            for (Transaction.Change change : transaction.changes()) {
+                boolean reveals = change instanceof Transaction.Increment
+                        || roles.getOrDefault(change.key(), Role.WRITE) != Role.WRITE;
+                roles.put(change.key(), reveals ? Role.READ_WRITE : Role.WRITE);
+            }
+            return roles.entrySet().stream()
+                    .map(each -> each.getValue().on(each.getKey()))
+                    .toList();
+        }
+
+        /** The groups of its keys. It is refused unless that is one. */
+        public List<Bytes> groups() {
+            return access().stream()
+                    .map(each -> KeySpace.groupOf(each.key().orElseThrow()))
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /**
+     * What a transaction has done.
+     *
+     * @param status applied, condition failed, or out of bounds
+     * @param version of the keys that it has changed; 0 if it has changed none
+     * @param numbers the sums of its increments
+     * @param current the keys to be shown, if it has changed none
+     */
+    record Verdict(Receipt.Status status, long version, List<Long> numbers, List<Entry> current) {}
+
+    /**
+     * Reads the keys with a prefix in so many groups.
+     *
+     * @param token of the page before; empty for the first
+     */
+    record ScanGroups(Bytes prefix, String token, int groups, long deadlineNanos) implements StrictOperation<Page> {
+
+        @Override
+        public List<Access> access() {
+            return List.of(Role.READ.on(prefix));
+        }
+    }
+
+    /**
+     * Some of the keys; possibly none, although more follow.
+     *
+     * @param next the token of the next page; empty after the last
+     */
+    record Page(Map<Bytes, Group.Entry> entries, Optional<String> next) {}
+
+    /**
+     * Takes so many consecutive numbers of a sequence, which nobody else gets.
+     *
+     * @param cache how many numbers to reserve at once. With 0 the numbers are above all that were returned before
+     * @param after cached numbers are only used if they are above this one
+     */
+    record Next(Bytes name, int count, int cache, long after, long deadlineNanos) implements StrictOperation<Block> {
+
+        @Override
+        public List<Access> access() {
+            return List.of(Role.WRITE.on(name));
+        }
+    }
+
+    /** Consecutive numbers, both ends included. */
+    record Block(long first, long last) {}
+}

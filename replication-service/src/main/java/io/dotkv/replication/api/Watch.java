@@ -1,0 +1,43 @@
+package io.dotkv.replication.api;
+
+import com.google.common.hash.Hashing;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.storage.api.feed.FeedFilter;
+import io.dotkv.storage.api.strict.KeySpace;
+
+/**
+ * What a consumer asks for.
+ *
+ * @param filter for strict keys, on the keys of the rows of their groups
+ */
+public record Watch(FeedFilter filter, Start start) {
+    /** Where it begins. */
+    public sealed interface Start {}
+
+    /** With the changes after the first answer that has a token. */
+    public record FromNow() implements Start {}
+
+    /** With a snapshot, or with the oldest event that is kept. */
+    public record FromBeginning() implements Start {}
+
+    /** Behind the answer that had this token. */
+    public record FromToken(String token) implements Start {}
+
+    /** As a member of a consumer group, at its committed positions. */
+    public record InGroup(Bytes name, GroupUser user) implements Start {}
+
+    public boolean isStrict() {
+        return filter.prefix().startsWith(KeySpace.KEYS.prefix());
+    }
+
+    /** Binds tokens and groups to the filter. */
+    public long hash() {
+        return Hashing.murmur3_128()
+                .newHasher()
+                .putBoolean(filter.mode() == FeedFilter.Mode.STATES)
+                .putBoolean(filter.isExact())
+                .putBytes(filter.prefix().array())
+                .hash()
+                .asLong();
+    }
+}

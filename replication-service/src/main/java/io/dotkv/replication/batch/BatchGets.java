@@ -1,0 +1,69 @@
+package io.dotkv.replication.batch;
+
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.route.FailureMessages;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** The results of a batch of gets. Each get has a short failure until a result that fits replaces it. */
+final class BatchGets implements BatchResults<PlainValues, List<Result<PlainValues>>> {
+
+    /** Only the first result may make an answer larger. */
+    private static final int USUAL_MAX_BYTES = 8 << 20;
+
+    private static final Result<PlainValues> LEFT_OUT = new Result.NotApplied<>(new Failure(
+            Failure.Reason.ANSWER_TOO_LARGE, "The result does not fit into this answer. Get the key in another call."));
+    private static final Result<PlainValues> NO_ROOM = new Result.NotApplied<>(FailureMessages.TOO_MANY_ANSWERS);
+
+    /** Kept for each get: enough for one of the failures above. */
+    private static final long SLOT_BYTES = 288;
+
+    private final List<Result<PlainValues>> results;
+    private final int maxBytes;
+    private final ByteBudget.Share room;
+    private long bytes;
+    private boolean isFull;
+
+    BatchGets(int count, int maxBytes, ByteBudget.Share room) {
+        this.results = new ArrayList<>(Collections.nCopies(count, LEFT_OUT));
+        this.maxBytes = maxBytes;
+        this.room = room;
+    }
+
+    @Override
+    public boolean isFull() {
+        return isFull;
+    }
+
+    @Override
+    public Optional<Failure> ended(int index, Result<PlainValues> result) {
+        long size = switch (result) {
+            case Result.Done<PlainValues>(PlainValues values) -> AnswerSizes.of(values);
+            case Result.Failed<PlainValues> failed -> AnswerSizes.of(failed.failure()) - SLOT_BYTES;
+        };
+        long left = maxBytes - SLOT_BYTES * results.size();
+        if (size > left) {
+            // It would not fit alone either, so it must not keep the other keys out.
+            return Optional.empty();
+        }
+        if (bytes > 0 && bytes + size > Math.min(left, USUAL_MAX_BYTES)) {
+            isFull = true;
+        } else if (room.grow(size)) {
+            bytes += size;
+            results.set(index, result);
+        } else {
+            results.set(index, NO_ROOM);
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<Result<PlainValues>> answer() {
+        return results;
+    }
+}

@@ -1,0 +1,108 @@
+package io.dotkv.replication.local;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.AdminOperation;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.BatchOperation;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.LockOperation;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.replication.backup.BackupOperations;
+import io.dotkv.replication.feed.FeedOperations;
+import io.dotkv.replication.strict.LockOperations;
+import io.dotkv.replication.strict.StrictOperations;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The innermost client API. It hands each operation to the part of the layer that admits and coordinates it. It checks
+ * no roles, and takes no batches: wrappers do that. Any thread.
+ */
+public final class LocalClientApi implements ClientApi {
+
+    private static final Failure RESERVED = new Failure(
+            Failure.Reason.INVALID_REQUEST,
+            "The request was refused and nothing was done: its key begins with the bytes " + Key.RESERVED
+                    + ", which are reserved for internal rows.");
+
+    private final LocalReplication layer;
+    private final StrictOperations strict;
+    private final LockOperations locks;
+    private final FeedOperations feeds;
+    private final BackupOperations backups;
+
+    public LocalClientApi(LocalReplication layer, Clock clock) {
+        this.layer = layer;
+        this.strict = new StrictOperations(layer.strict(), layer);
+        this.locks = new LockOperations(layer.strict());
+        this.feeds = new FeedOperations(layer.feeds(), clock);
+        this.backups = new BackupOperations(layer.backups());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The type of an operation determines that of its result.
+    public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+        return (CompletionStage<Result<R>>) begin(context.caller(), operation);
+    }
+
+    private CompletionStage<?> begin(Principal caller, Operation<?> operation) {
+        return switch (operation) {
+            case Operation.Write write when !write.key().isReserved() -> layer.write(write);
+            case Operation.Read read when !read.key().isReserved() -> layer.read(read);
+            case Operation.ReadContent(Operation.Read read) when !read.key().isReserved() -> layer.content(read);
+            case Operation.Scan scan when !scan.prefix().startsWith(Key.RESERVED) -> layer.scan(scan);
+            case Operation.Explain(Key key)
+            when !key.isReserved() -> layer.admin().explain(key);
+            case FeedOperation<?> feed when !namesReserved(feed) -> feeds.begin(caller, feed);
+            case Operation.Write _,
+                    Operation.Read _,
+                    Operation.ReadContent _,
+                    Operation.Scan _,
+                    Operation.Explain _,
+                    FeedOperation<?> _ -> Result.refused(RESERVED);
+            case StrictOperation<?> onGroup -> strict.begin(caller, onGroup);
+            case LockOperation<?> lock -> locks.begin(lock);
+            case BackupOperation<?> backup -> backups.begin(backup);
+            case AdminOperation<?> admin -> administer(admin);
+            case Operation.Session _ -> new CompletableFuture<>();
+            case Operation.Invalid<?> invalid -> Result.refused(invalid.failure());
+            case BatchOperation<?> _ -> throw new IllegalArgumentException("no wrapper has taken the batch apart");
+        };
+    }
+
+    private static boolean namesReserved(Operation<?> operation) {
+        return operation.access().stream()
+                .flatMap(access -> access.key().stream())
+                .anyMatch(key -> key.startsWith(Key.RESERVED));
+    }
+
+    private CompletionStage<?> administer(AdminOperation<?> operation) {
+        return switch (operation) {
+            case AdminOperation.Scrub scrub -> scrub(scrub);
+            case AdminOperation.Converge(var goal) -> layer.admin().converge(goal);
+            case AdminOperation.PullNow _ -> layer.admin().pullNow().thenApply(_ -> new Result.Done<>(true));
+            case AdminOperation.GetPulls _ -> Result.done(layer.admin().pulls());
+        };
+    }
+
+    private CompletionStage<Result<ScrubReport>> scrub(AdminOperation.Scrub scrub) {
+        AtomicBoolean isWanted = new AtomicBoolean(true);
+        CompletionStage<Result<ScrubReport>> result = layer.scrub(scrub.job(), soFar -> {
+            if (isWanted.get()) {
+                scrub.progress().accept(soFar);
+            }
+            return isWanted.get();
+        });
+        var _ = result.whenComplete((report, cancelled) -> isWanted.set(false));
+        return result;
+    }
+}

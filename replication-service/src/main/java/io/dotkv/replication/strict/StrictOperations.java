@@ -1,0 +1,107 @@
+package io.dotkv.replication.strict;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.Replication;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.replication.strict.paxos.Chosen;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Receipt;
+import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.storage.api.strict.TransactionId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Carries out the operations of clients on strict keys. A result has only the keys that its operation names. */
+public final class StrictOperations {
+
+    private final StrictKeys keys;
+    private final StrictScan scans;
+    private final Sequences sequences;
+
+    public StrictOperations(StrictKeys keys, Replication rows) {
+        this.keys = keys;
+        this.scans = new StrictScan(keys, rows);
+        this.sequences = new Sequences(keys);
+    }
+
+    /** Any thread. */
+    public CompletionStage<?> begin(Principal caller, StrictOperation<?> operation) {
+        return switch (operation) {
+            case StrictOperation.Get(Bytes key, long deadlineNanos) -> {
+                var read = keys.read(KeySpace.KEYS.row(KeySpace.groupOf(key)), deadlineNanos);
+                yield Result.cancelling(read, read.thenApply(result -> result.map(chosen -> entry(chosen, key))));
+            }
+            case StrictOperation.Transact transact -> transact(caller, transact);
+            case StrictOperation.ScanGroups scan ->
+                scans.page(scan.prefix(), scan.token(), scan.groups(), scan.deadlineNanos());
+            case StrictOperation.Next next ->
+                sequences.next(next.name(), next.count(), next.cache(), next.after(), next.deadlineNanos());
+        };
+    }
+
+    /** A write as its client is told of it. Only two reasons mean that it may have been applied. */
+    public static <T, R> CompletionStage<Result<R>> told(
+            CompletionStage<Result<T>> write, Function<T, Result<R>> convert) {
+        return Result.cancelling(
+                write,
+                write.thenApply(result -> result instanceof Result.Unknown<T>(Failure failure)
+                                && failure.reason() != Failure.Reason.DEADLINE
+                        ? new Result.Unknown<>(new Failure(Failure.Reason.LEVEL_LOST, failure.message()))
+                        : result.flatMap(convert)));
+    }
+
+    private CompletionStage<Result<StrictOperation.Verdict>> transact(
+            Principal caller, StrictOperation.Transact transact) {
+        Transaction transaction = transact.transaction();
+        List<Bytes> groups = transact.groups();
+        if (groups.size() != 1) {
+            return Result.refused(new Failure(
+                    Failure.Reason.INVALID_REQUEST,
+                    "The strict write was not applied: its keys are not of one group."));
+        }
+        TransactionId id = transact.requestId().isEmpty() || transaction.isRead()
+                ? TransactionId.NONE
+                : TransactionId.of(transact.requestId()).ofUser(caller.name());
+        return told(
+                keys.write(KeySpace.KEYS.row(groups.getFirst()), transaction, id, transact.deadlineNanos()),
+                chosen -> verdict(transact, chosen));
+    }
+
+    private static Result<StrictOperation.Verdict> verdict(StrictOperation.Transact transact, Chosen chosen) {
+        Receipt receipt = chosen.receipt().orElse(null);
+        if (receipt != null && receipt.isApplied()) {
+            return new Result.Done<>(
+                    new StrictOperation.Verdict(receipt.status(), receipt.version(), receipt.numbers(), List.of()));
+        }
+        Receipt.Status status = receipt != null
+                ? receipt.status()
+                : chosen.group().holds(transact.transaction().conditions())
+                        ? Receipt.Status.APPLIED
+                        : Receipt.Status.CONDITION_FAILED;
+        return switch (status) {
+            case APPLIED, CONDITION_FAILED, OUT_OF_BOUNDS ->
+                new Result.Done<>(new StrictOperation.Verdict(
+                        status,
+                        0,
+                        List.of(),
+                        transact.shown().stream().map(key -> entry(chosen, key)).toList()));
+            case NOT_A_NUMBER -> impossible("the value is not a decimal number of 64 bits");
+            case GROUP_FULL ->
+                impossible("a group holds at most " + Group.MAX_KEYS + " keys and " + Group.MAX_BYTES + " bytes");
+        };
+    }
+
+    private static StrictOperation.Entry entry(Chosen chosen, Bytes key) {
+        return new StrictOperation.Entry(key, chosen.group().entry(key));
+    }
+
+    private static <T> Result<T> impossible(String why) {
+        return new Result.NotApplied<>(
+                new Failure(Failure.Reason.CHANGE_IMPOSSIBLE, "The strict write was not applied: " + why + "."));
+    }
+}
