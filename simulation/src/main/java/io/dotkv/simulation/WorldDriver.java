@@ -109,12 +109,13 @@ final class WorldDriver {
                 new ClocksCarryLiveActors(),
                 new NoLiveNodeIsDead())) {
             invariant.rested(rest, note);
+            if (found[0]) {
+                return false;
+            }
         }
-        if (!found[0]) {
-            boolean areTriesSettled = world.time().monotonicNanos() >= triesAreSettledNanos;
-            (areTriesSettled ? new WritesCountOnce(world.history()) : WritesCountOnce.withoutExcuse(world.history()))
-                    .rested(rest, note);
-        }
+        boolean areTriesSettled = world.time().monotonicNanos() >= triesAreSettledNanos;
+        (areTriesSettled ? new WritesCountOnce(world.history()) : WritesCountOnce.withoutExcuse(world.history()))
+                .rested(rest, note);
         return !found[0] && haveSettled(world.nodes()) && acceptorsAreInOrder(rest);
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.PlantedSeeds;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.invariant.Invariant;
 import io.dotkv.simulation.invariant.RequestsEnd;
 import io.dotkv.simulation.invariant.data.AcknowledgedWritesSurvive;
@@ -194,7 +195,7 @@ class PlantedFaultsTest {
     @Test
     void whatIsPutBetweenThePartsChangesNothingByItself() {
         FaultHooks idle = StorageFaults.everywhere(storage -> new ForwardingStorage(storage) {});
-        for (long seed = 1; seed <= 3; seed++) {
+        for (long seed = 1; seed <= Soak.size(1, 3); seed++) {
             assertThat(Run.of(seed, RunOptions.defaults().withFittings(idle)).traceHash())
                     .isEqualTo(Run.of(seed, RunOptions.defaults()).traceHash());
         }

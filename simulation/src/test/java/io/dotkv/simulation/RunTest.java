@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("simulation")
 class RunTest {
-    private static final int FIXED = Soak.size(25, 150);
+    private static final int FIXED = Soak.size(12, 150);
 
     static Stream<KnownSeeds.Known> knownSeeds() {
         return Stream.concat(

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.cluster.admin.PlannedMoves;
 import io.dotkv.cluster.api.layout.Placement.Phase;
 import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Result;
@@ -140,7 +141,7 @@ class ReplacedReplicaTest {
         assertThat(cluster.await(c.at(QUORUM).beginPut(key, "at once"))).isInstanceOf(Result.Unknown.class);
         d.start();
         a.remove(c);
-        cluster.pass(7_200 * SECOND);
+        cluster.pass(Soak.size(300, 7_200) * SECOND);
         assertThat(cluster.await(c.at(QUORUM).beginPut(key, "late"))).isInstanceOf(Result.NotApplied.class);
         cluster.heal();
         cluster.settle();

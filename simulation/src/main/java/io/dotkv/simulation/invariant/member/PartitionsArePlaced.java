@@ -1,7 +1,6 @@
 package io.dotkv.simulation.invariant.member;
 
 import io.dotkv.cluster.api.Agreement;
-import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.LayoutPlan;
@@ -22,9 +21,10 @@ public final class PartitionsArePlaced implements Invariant {
 
     @Override
     public void rested(FinalState rest, Verdict verdict) {
-        for (ClusterView view : rest.views().values()) {
-            view.agreement().ifPresent(agreement -> check(agreement, rest, verdict));
-        }
+        rest.views().values().stream()
+                .flatMap(view -> view.agreement().stream())
+                .distinct()
+                .forEach(agreement -> check(agreement, rest, verdict));
     }
 
     private static void check(Agreement agreement, FinalState rest, Verdict verdict) {
