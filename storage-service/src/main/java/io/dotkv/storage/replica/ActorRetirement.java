@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -78,7 +79,13 @@ final class ActorRetirement {
         rows.answers().giveUpIf(covered -> RetiredActors.isOutdated(covered, partition, agreed));
         retired.learn(agreed, log.clock(), rows.writeIds().awaited());
         for (Retirement retirement : retired.ready(log.clock())) {
-            List<Key> showing = rows.residuals(context -> !retirement.admits(partition, context));
+            List<Key> showing;
+            try {
+                showing = rows.residuals(context -> !retirement.admits(partition, context));
+            } catch (DamagedDataException e) {
+                // The engine has noted it, and is rebuilt at the next start.
+                return;
+            }
             if (showing.isEmpty() || (own != null && !isRetired(own))) {
                 showing.forEach(key -> rewrite(key, own));
                 recent.add(new Closed(

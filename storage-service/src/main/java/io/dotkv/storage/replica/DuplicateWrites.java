@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -45,8 +46,8 @@ final class DuplicateWrites {
                 for (WriteId name : names) {
                     settle(own, wallMillis, name, key);
                 }
-            } catch (DamagedRowException e) {
-                // Its reader is told.
+            } catch (DamagedRowException | DamagedDataException e) {
+                // The reader of the row is told, and the engine has noted its damage.
             }
         });
     }
@@ -75,10 +76,11 @@ final class DuplicateWrites {
         Optional<WriteRecord.Try> toGiveBack = rules.get().toGiveBack(own.node());
         boolean givesBack = !additions.isEmpty() && toGiveBack.isPresent();
         if (givesBack && peers.isWithMajority(rules.get().first())) {
+            // First, so that an unreadable record in between lets no addition be given back twice.
+            writes.change(name, record.withAdditions(List.of(), record.epoch()));
             for (Addition addition : additions) {
                 giveBack(own, wallMillis, key, addition, toGiveBack.get());
             }
-            writes.change(name, record.withAdditions(List.of(), record.epoch()));
             givesBack = false;
         }
         if (!givesBack) {

@@ -1,5 +1,7 @@
 package io.dotkv.storage.replica.retry;
 
+import io.dotkv.kernel.Leaf;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -88,7 +90,11 @@ public final class WriteIdTable {
         isEpochNew = true;
     }
 
-    /** What is known of a write. */
+    /**
+     * What is known of a write.
+     *
+     * @throws DamagedDataException if its record is unreadable; so it is not for the middle of a change
+     */
     public WriteRecord find(WriteId name) {
         WriteRecord record = staged.get(name);
         if (record == null && !Objects.equals(name, absent)) {
@@ -97,6 +103,15 @@ public final class WriteIdTable {
             absent = record == null ? name : absent;
         }
         return record == null ? WriteRecord.NONE : record;
+    }
+
+    /** The record to add to. An unreadable one begins anew, because the change that it belongs to cannot stop. */
+    private WriteRecord toAmend(WriteId name) {
+        try {
+            return find(name);
+        } catch (DamagedDataException e) {
+            return WriteRecord.NONE;
+        }
     }
 
     /** The events that an earlier try of a write got, all of them in this clock; none when no such try is known. */
@@ -123,7 +138,7 @@ public final class WriteIdTable {
 
     /** An event of the write has been applied here, now or before. */
     void learn(WriteId name, Dot dot, Key key) {
-        WriteRecord known = find(name);
+        WriteRecord known = toAmend(name);
         if (known.has(dot)) {
             return;
         }
@@ -137,12 +152,18 @@ public final class WriteIdTable {
 
     /** The own node has taken the write, whose events have been learnt. */
     public void took(WriteId name, List<Addition> additions) {
-        change(name, find(name).withAdditions(additions, epoch));
+        change(name, toAmend(name).withAdditions(additions, epoch));
+    }
+
+    /** A share of a counter has gone without a newer one of its actor. */
+    public void reset(Key key, Leaf share) {
+        WriteId name = WriteId.ofReset(key, share.path());
+        change(name, toAmend(name).with(share.dot()));
     }
 
     /** What the try of an actor, whose events have been learnt, may have replaced; itself among it. */
     public void replaced(WriteId name, Actor actor, DotSet past) {
-        change(name, find(name).withPast(actor, atMost(past)));
+        change(name, toAmend(name).withPast(actor, atMost(past)));
     }
 
     /**
@@ -210,6 +231,8 @@ public final class WriteIdTable {
         beganNanos = nowNanos;
         try (Cursor cursor = engine.scan(keys.write(0), keys.duplicatesEnd())) {
             turns = cursor.next();
+        } catch (DamagedDataException e) {
+            turns = true;
         }
         return turns;
     }

@@ -308,12 +308,14 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     /** Stages a delta in place of a row that is damaged, whatever the clock covers. */
     public void replaceDamaged(Delta delta) {
+        // The read can fail, so it comes before any change.
+        boolean isMarked = store.isMarkedResidual(engine, delta.key());
         answers.giveUp();
         enterClock(delta);
         writes.unsettle(delta.key());
         staging.replaceDamaged(
                 delta.key(),
-                store.isMarkedResidual(engine, delta.key()),
+isMarked,
                 new Row(delta.leaves(), delta.context()).strip(clock()));
     }
 
@@ -324,8 +326,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
                     && after.leaf(leaf.dot()).isEmpty()
                     && Addition.isCounter(leaf.path())
                     && after.leaves().stream().noneMatch(newer -> isSameShare(newer, leaf))) {
-                WriteId name = WriteId.ofReset(key, leaf.path());
-                writes.change(name, writes.find(name).with(leaf.dot()));
+                writes.reset(key, leaf);
             }
         }
     }
