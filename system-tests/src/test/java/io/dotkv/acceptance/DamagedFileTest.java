@@ -1,5 +1,12 @@
 package io.dotkv.acceptance;
 
+import io.dotkv.launcher.Run;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.kernel.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -37,7 +44,7 @@ class DamagedFileTest {
                             .build());
             restart(damaged);
             assertThat(damaged.stop()).isZero();
-            flip(cluster, Arrays.copyOfRange(value, 50_000, 50_050));
+            flip(cluster.folder().resolve("n3"), Arrays.copyOfRange(value, 50_000, 50_050));
             damaged.start();
             Calls.await("it serves or has ended", () -> !damaged.isAlive() || damaged.serves());
             if (damaged.isAlive()) {
@@ -58,6 +65,31 @@ class DamagedFileTest {
         }
     }
 
+    @Test
+    void theStatusShowsTheDamageThatAReadHasMet() throws IOException {
+        Partitioning partitioning = new Partitioning(256);
+        List<String> keys = IntStream.range(0, 10_000)
+                .mapToObj(number -> "k" + number)
+                .filter(key -> partitioning.partitionOf(Key.of(key)).number() == 0)
+                .limit(3)
+                .sorted()
+                .toList();
+        try (RunningCluster cluster = new RunningCluster(1, RunningNode::start, "--compression", "none")) {
+            Function<String, Run> run = line -> Run.of((line + " -t 30s -e " + cluster.endpoints()).split(" "));
+            keys.forEach(key -> assertThat(run.apply("put " + key + " " + (key + ",").repeat(5_000)).exitCode()).isZero());
+            restart(cluster.node(1));
+            // No start reads the block of the row in the middle.
+            assertThat(cluster.node(1).stop()).isZero();
+            flip(cluster.folder().resolve("n1"), (keys.get(1) + ",").repeat(10).getBytes(StandardCharsets.UTF_8));
+            cluster.node(1).start().awaitServing();
+
+            assertThat(run.apply("get " + keys.get(1)).exitCode()).isNotIn(0, 1);
+
+            String status = run.apply("cluster status").out();
+            assertThat(status).contains("n1 has 1 damaged row", "n1 has partly unreadable files; restart it").doesNotContain("is whole");
+        }
+    }
+
     private static void restart(RunningNode node) {
         assertThat(node.stop()).isZero();
         node.start().awaitServing();
@@ -75,9 +107,9 @@ class DamagedFileTest {
         return last;
     }
 
-    private static void flip(RunningCluster cluster, byte[] part) throws IOException {
+    private static void flip(Path data, byte[] part) throws IOException {
         int flipped = 0;
-        try (Stream<Path> files = Files.list(cluster.folder().resolve("n3/storage/rocksdb"))) {
+        try (Stream<Path> files = Files.list(data.resolve("storage/rocksdb"))) {
             for (Path file :
                     files.filter(any -> any.toString().endsWith(".sst")).toList()) {
                 byte[] bytes = Files.readAllBytes(file);

@@ -1,5 +1,6 @@
 package io.dotkv.storage.rocksdb;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.dotkv.storage.StorageRig.done;
 import static io.dotkv.storage.StorageRig.putting;
 import static io.dotkv.storage.StorageRig.reading;
@@ -138,6 +139,37 @@ class BadSectorTest {
             assertThat(rebuilt.get(bad.row(Key.of(CART)))).isNull();
             assertThat(rebuilt.get(bad.catchingUp())).isEqualTo(VoteMark.leftOut());
             assertThat(rebuilt.get(good.row(Key.of(CART)))).isNotNull();
+        }
+    }
+
+    /** RocksDB takes no write after a failed compaction, and cannot be resumed. */
+    @Test
+    void aCompactionThatMeetsItFirstEndsTheWritesUntilTheNextStart() throws IOException, RocksDBException {
+        RocksSettings settings = RocksSettings.in(directory);
+        byte[] place = new EngineKeys(new PartitionId(0)).row(Key.of(CART));
+        Engine.Batch batch = new Engine.Batch();
+        batch.put(place, new byte[1]);
+        // Tables that do not overlap would be moved unread.
+        batch.put(new EngineKeys(new PartitionId(0)).replica(), new byte[1]);
+        for (int table = 0; table < 2; table++) {
+            try (Engine engine = RocksEngine.open(settings)) {
+                engine.write(batch, true);
+            }
+        }
+        RocksResources resources = RocksResources.of(settings);
+        RocksDB db = RocksDB.open(resources.options(), directory.toString());
+        try (Engine engine = new RocksEngine(resources, db, directory)) {
+            BadSectors.inOldestTable(directory);
+            assertThatThrownBy(db::compactRange).isInstanceOf(RocksDBException.class);
+
+            assertThatThrownBy(() -> engine.write(batch, true)).isInstanceOf(DamagedDataException.class);
+            assertThat(DamageMark.of(directory).isSet()).isTrue();
+        }
+
+        try (Engine rebuilt = RocksEngine.open(settings)) {
+            assertThat(rebuilt.isDamaged()).isFalse();
+            assertThat(rebuilt.get(place)).isNotNull();
+            rebuilt.write(batch, true);
         }
     }
 
