@@ -79,7 +79,7 @@ class StorageScanTest {
         }
     }
 
-    /** The next page begins at any key of the previous one, as after a merge with the pages of other storages. */
+    /** The next page begins at any key of the previous one, as after a merge with the pages of other storages. A first page is often repeated. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eachPageShowsWhatWasWrittenAndDeletedSinceThePreviousOne(boolean isReverse) {
@@ -111,7 +111,7 @@ class StorageScanTest {
 
             List<Key> shown = page.rows().stream().map(RowPage.KeyedRow::key).toList();
             assertThat(shown).as("round %d", round).isEqualTo(page.last() ? expected : expected.subList(0, limit));
-            places[scan] = page.last()
+            places[scan] = page.last() || (after.isEmpty() && random.nextBoolean())
                     ? Bytes.EMPTY
                     : shown.get(random.nextBoolean() ? limit - 1 : random.nextInt(limit))
                             .bytes();

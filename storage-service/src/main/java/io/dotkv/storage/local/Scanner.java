@@ -68,12 +68,10 @@ final class Scanner {
         }
         List<KeyedRow> rows = merge(sources);
         boolean isLast = sources.stream().allMatch(source -> source.next() == null);
-        // Other storages can have more pages, for which this one is asked again.
-        if (!isLast || !request.after().isEmpty()) {
+        // Also after the last page: other storages can have more, and a scan can be repeated.
             Map<PartitionId, Gap> gaps = new TreeMap<>();
             sources.forEach(source -> gaps.put(source.partition, new Gap(source.version, source.after, source.next())));
             bookmarks.keep(request, gaps);
-        }
         return new RowPage(rows, isLast, covered);
     }
 

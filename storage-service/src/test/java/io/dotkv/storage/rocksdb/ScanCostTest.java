@@ -61,6 +61,7 @@ class ScanCostTest {
     private final RocksDB db;
     private final PerfContext work;
     private final LocalStorage storage;
+    private int scans;
 
     @AutoClose
     private final RocksEngine engine;
@@ -120,9 +121,9 @@ class ScanCostTest {
         }
     }
 
-    /** Returns the number of rows. */
+    /** Returns the number of rows. Each scan has another end behind all keys, so it finds no bookmark of an earlier one. */
     private int scan(String prefix, int limit, boolean isReverse) {
-        ScanRange range = new ScanRange(Bytes.EMPTY, Bytes.EMPTY, isReverse);
+        ScanRange range = new ScanRange(Bytes.EMPTY, Bytes.utf8("~" + scans++), isReverse);
         Bytes after = Bytes.EMPTY;
         for (int rows = 0; ; ) {
             RowPage page = done(storage.call(
@@ -169,6 +170,26 @@ class ScanCostTest {
         System.out.printf(Locale.ROOT, "values of %,d bytes: a scan reads each %.1f times%n", valueBytes, reads);
         // Without a compaction, each seek reads a block of up to ten levels and files of level 0.
         assertThat(reads).isLessThan(IS_FULL ? 30 : 6);
+    }
+
+    private long seeksOfFirstPage(String prefix, int limit) {
+        work.reset();
+        done(storage.call(new Requests.Scan(0, Bytes.EMPTY, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), ScanRange.ALL)));
+        return work.getSeekOnMemtableCount();
+    }
+
+    /** Any partition can have the first key, so only an earlier scan can tell where there is none. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5_000})
+    void aSmallScanSeeksInEachPartitionUnlessItIsRepeated(int keys) {
+        write("queue/", keys, 10);
+
+        long first = seeksOfFirstPage("queue/", 10);
+        long repeated = seeksOfFirstPage("queue/", 10);
+
+        System.out.printf(Locale.ROOT, "10 of %,d keys: %d seeks, and %d when repeated%n", keys, first, repeated);
+        assertThat(first).isLessThanOrEqualTo(PARTITIONS + 10);
+        assertThat(repeated).isBetween(1L, 20L);
     }
 
     private long tombstonesSkippedBy(String prefix) {
