@@ -210,7 +210,7 @@ class LockCommandTest {
     void signalsArePassedOnAndTheLockIsHeldUntilAllHaveCleanedUp() throws Exception {
         program.script("job", """
                 #!/bin/bash
-                for signal in USR1 USR2 ALRM; do trap "touch $signal" $signal; done
+                for signal in USR1 QUIT USR2 ALRM; do trap "touch $signal" $signal; done
                 trap 'exit 3' TERM
                 ./worker slow 'sleep 1.5; touch clean; exit' &
                 while [ -e job ]; do sleep 0.05; done
@@ -223,7 +223,7 @@ class LockCommandTest {
         };
         Process wrapper = program.start("exec " + wrapper() + " -- ./job");
         awaitFile("slow.pid");
-        for (String each : List.of("USR1", "USR2", "ALRM")) {
+        for (String each : List.of("USR1", "QUIT", "USR2", "ALRM")) {
             signal(wrapper, each);
             awaitFile(each);
         }

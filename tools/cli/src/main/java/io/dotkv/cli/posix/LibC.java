@@ -34,13 +34,15 @@ final class LibC {
         var _ = invoke(fcntl, arguments);
     }
 
+    static MemorySegment address(String function) {
+        return Linker.nativeLinker().defaultLookup().findOrThrow(function);
+    }
+
     private static MethodHandle link(String function, Object[] arguments, Linker.Option... options) {
         MemoryLayout[] layouts = Stream.of(arguments)
                 .map(argument -> argument instanceof MemorySegment ? ADDRESS : JAVA_INT)
                 .toArray(MemoryLayout[]::new);
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(function), FunctionDescriptor.of(JAVA_INT, layouts), options);
+        return Linker.nativeLinker().downcallHandle(address(function), FunctionDescriptor.of(JAVA_INT, layouts), options);
     }
 
     private static int invoke(MethodHandle function, Object[] arguments) {

@@ -4,6 +4,7 @@ package io.dotkv.cli.posix;
 public enum Signal {
     HUP,
     INT,
+    QUIT,
     TERM,
     KILL,
     USR1,

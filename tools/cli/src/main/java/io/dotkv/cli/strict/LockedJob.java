@@ -1,5 +1,6 @@
 package io.dotkv.cli.strict;
 
+import io.dotkv.cli.posix.QuitSignal;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
@@ -39,8 +40,9 @@ final class LockedJob implements AutoCloseable {
 
     /** Returns the exit code, when the lock can be given up. */
     int run(List<String> command, long token, Supplier<Duration> leaseLeft) throws InterruptedException {
-        try (ProcessGroup job = ProcessGroup.start(command, "DOTKV_LOCK_TOKEN=" + token, periods.lostGrace())) {
-            int exitCode = supervise(job, leaseLeft);
+        try (ProcessGroup job = ProcessGroup.start(command, "DOTKV_LOCK_TOKEN=" + token, periods.lostGrace());
+ QuitSignal quit = new QuitSignal()) {
+            int exitCode = supervise(job, quit, leaseLeft);
             if (supervision.isLost()) {
                 console.say("the lease could not be kept alive, so the command was stopped.");
                 return ExitCode.LOCK_LOST;
@@ -56,10 +58,10 @@ final class LockedJob implements AutoCloseable {
         }
     }
 
-    private int supervise(ProcessGroup job, Supplier<Duration> leaseLeft) throws InterruptedException {
+    private int supervise(ProcessGroup job, QuitSignal quit, Supplier<Duration> leaseLeft) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
-            Signal signal = caught.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            Signal signal = quit.hasCome() ? Signal.QUIT : caught.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
             Duration now = Duration.ofNanos(System.nanoTime() - startNanos);
             if (signal != null) {
                 pass(signal, job, now);
