@@ -105,7 +105,7 @@ class ChannelsTest {
                 .start();
         List<Long> classes = fresh.inputReader().lines().map(Long::valueOf).toList();
         System.out.println("classes loaded before and in the first call: " + classes);
-        assertThat(classes.get(1)).isLessThan(classes.get(0) / 2);
+        assertThat(classes.get(1)).isLessThan(classes.get(0) / 6);
     }
 
     /** Prints how many classes a client loads before its first call, and in it. */

@@ -52,6 +52,7 @@ public final class Channels implements AutoCloseable {
     private final Map<Endpoint, ManagedChannel> open = new ConcurrentHashMap<>();
     private final EventLoopGroup loop;
     private final Credentials credentials;
+    private final long warmUpNanos;
 
     public Channels() {
         this(Credentials.NONE);
@@ -62,7 +63,17 @@ public final class Channels implements AutoCloseable {
         quietLogs();
         loop = new MultiThreadIoEventLoopGroup(
                 1, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-        TransportWarmUp.once(loop);
+        warmUpNanos = TransportWarmUp.once(loop);
+    }
+
+    /**
+     * The first connection of a process loads the classes of sockets, TLS and HTTP/2. This makes it before any timeout
+     * begins. It waits as long as the warm-up took at most, which tells how slow this machine is.
+     */
+    void connectIfFirst(Endpoint endpoint) {
+        if (warmUpNanos > 0) {
+            TransportWarmUp.connect(to(endpoint), warmUpNanos);
+        }
     }
 
     /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */

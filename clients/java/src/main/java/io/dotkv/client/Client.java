@@ -42,6 +42,7 @@ public final class Client implements AutoCloseable {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.channels = new Channels(credentials);
+        channels.connectIfFirst(endpoints.getFirst());
     }
 
     /** The endpoints, in the order in which they are tried. */

@@ -1,5 +1,8 @@
 package io.dotkv.client;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.concurrent.CountDownLatch;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -21,11 +24,12 @@ final class TransportWarmUp {
 
     private TransportWarmUp() {}
 
-    /** Does nothing after the first time. */
-    static void once(EventLoopGroup loop) {
+    /** Does nothing after the first time. Returns the nanoseconds that it took, or 0. */
+    static long once(EventLoopGroup loop) {
         if (DONE.getAndSet(true)) {
-            return;
+            return 0;
         }
+        long startNanos = System.nanoTime();
         ManagedChannel nowhere = NettyChannelBuilder.forAddress(new LocalAddress("dotkv-warm-up"))
                 .channelType(LocalChannel.class, LocalAddress.class)
                 .eventLoopGroup(loop)
@@ -42,6 +46,21 @@ final class TransportWarmUp {
             // The classes are loaded.
         } finally {
             nowhere.shutdownNow();
+        }
+        return System.nanoTime() - startNanos;
+    }
+
+    /** Returns when a channel has connected or failed to, or after so long. */
+    static void connect(ManagedChannel channel, long patienceNanos) {
+        long endNanos = System.nanoTime() + patienceNanos;
+        ConnectivityState state = channel.getState(true);
+        while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+            CountDownLatch changed = new CountDownLatch(1);
+            channel.notifyWhenStateChanged(state, changed::countDown);
+            if (!Uninterruptibles.awaitUninterruptibly(changed, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+            state = channel.getState(false);
         }
     }
 }
