@@ -1,5 +1,11 @@
 package io.dotkv.launcher;
 
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Code;
+import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -42,6 +48,11 @@ class WatchCommandTest {
                     @Override
                     public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
                         ServerCallStreamObserver<WatchResponse> stream = (ServerCallStreamObserver<WatchResponse>) out;
+                        if (request.hasToken() && !request.getToken().equals("first")) {
+                            out.onError(StatusProto.toStatusException(Status.newBuilder().setCode(Code.INVALID_ARGUMENT_VALUE)
+                               .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("MALFORMED_TOKEN").build())).build()));
+                            return;
+                        }
                         stream.setOnCancelHandler(() -> {});
                         answers.forEach(out::onNext);
                         beat(stream);
@@ -113,6 +124,17 @@ class WatchCommandTest {
                 .isEqualTo(42);
         assertThat(position).hasContent("first");
         assertThat(watch("1m", "--exec", " ").exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void aPositionMayComeFromAnEditorAndOneThatIsRefusedIsNamed(@TempDir Path folder) throws IOException {
+        answers.add(written("second", "b").setCaughtUp(true).build());
+        Path position = Files.writeString(folder.resolve("position"), "\uFEFFfirst\r\n");
+        assertThat(watch("1m", "--position=" + position).exitCode()).isZero();
+
+        Run empty = watch("1m", "--position=" + Files.writeString(position, ""));
+        assertThat(empty.exitCode()).isEqualTo(6);
+        assertThat(empty.err()).contains(position + " holds no position");
     }
 
     private JsonObject cloudEventOf(String cluster, String... options) {

@@ -1,5 +1,6 @@
 package io.dotkv.cli.backup;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.hash.Hashing;
@@ -79,6 +80,21 @@ class BackupStoreTest {
             file.setLength(65 << 20);
         }
         assertRefused(folder, "64 MiB");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\r\n", "\r", " \n\n"})
+    void theTextFilesMayHaveOtherLineEnds(String end) throws IOException {
+        String json = "{\"format\":1,\"id\":\"mine\"}";
+        String checksum = BackupStore.checksumOf(json + "\n").strip();
+        Files.writeString(backup.resolve(BackupStore.MANIFEST), json + end);
+        Files.writeString(backup.resolve(BackupStore.CHECKSUM), checksum + end);
+        assertThat(BackupStore.open(folder).backup(1).manifest().getId()).isEqualTo("mine");
+
+        Files.writeString(backup.resolve(BackupStore.MANIFEST), json.replace("mine", "nine") + end);
+        assertRefused(folder, "its checksum is wrong");
+        Files.writeString(backup.resolve(BackupStore.CHECKSUM), end);
+        assertRefused(folder, "holds no checksum");
     }
 
     @Test

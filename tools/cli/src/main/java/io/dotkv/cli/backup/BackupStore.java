@@ -29,6 +29,7 @@ public final class BackupStore {
     static final String MANIFEST = "manifest.json";
     static final String CHECKSUM = "manifest.sha256";
     private static final int MAX_MANIFEST_BYTES = 64 << 20;
+    private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
     private static final Pattern NAME = Pattern.compile("backup-(\\d{6})(/.*)?");
 
     private final Path path;
@@ -123,7 +124,11 @@ public final class BackupStore {
             throw new BackupException(path + " has no complete backup" + (wanted == 0 ? "." : " " + wanted + "."));
         }
         String json = text(number, MANIFEST);
-        if (!checksumOf(json).equals(text(number, CHECKSUM))) {
+        Matcher checksum = SHA_256.matcher(text(number, CHECKSUM).toLowerCase(Locale.ROOT));
+        if (!checksum.find()) {
+            throw damaged(number, CHECKSUM, "it holds no checksum");
+        } else if (Stream.of(json, json.stripTrailing() + "\n").noneMatch(form -> checksumOf(form).startsWith(checksum.group()))) {
+            // The second form is the written one, if a transfer as text has changed the end of its only line.
             throw damaged(number, MANIFEST, "its checksum is wrong");
         }
         BackupManifest.Builder manifest = BackupManifest.newBuilder();

@@ -1,5 +1,9 @@
 package io.dotkv.cli.feed;
 
+import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.transfer.BadLine;
+import io.dotkv.cli.transfer.TextInput;
+import java.io.InputStream;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.protobuf.Timestamp;
@@ -43,6 +47,8 @@ import picocli.CommandLine.Parameters;
         },
         footer = "%n--output json prints one object on each line, and --output raw the keys.")
 public final class WatchCommand extends ConsoleCommand {
+    private static final int MAX_POSITION_BYTES = 16 << 20;
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key. Default: all keys.")
     private @Nullable String key;
 
@@ -140,6 +146,11 @@ public final class WatchCommand extends ConsoleCommand {
             return new WatchNotices(
                             console, request().build(), options.timeout(), response -> take(client, printer, response))
                     .run(client);
+        } catch (CallFailed failure) {
+            if (position != null && failure.reason().equals("MALFORMED_TOKEN")) {
+                console.say(DisplayText.line(position.toString()) + " holds no position. Restore the file, or delete it to begin anew.");
+            }
+            throw failure;
         }
     }
 
@@ -173,10 +184,17 @@ public final class WatchCommand extends ConsoleCommand {
         }
         if (position != null && Files.exists(position)) {
             FileErrors.reading(position).ifPresent(why -> refuse(true, "--position: " + why));
-            request.setToken(
-                    Files.readString(position, StandardCharsets.ISO_8859_1).strip());
+            request.setToken(tokenIn(position));
         }
         return group == null ? request : request.setGroup(group);
+    }
+
+    private static String tokenIn(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(TextInput.of(in).readNBytes(MAX_POSITION_BYTES), StandardCharsets.ISO_8859_1).strip();
+        } catch (BadLine foreign) {
+            throw new UsageException("--position: " + foreign.why());
+        }
     }
 
     private void save(Client client, String token) {
