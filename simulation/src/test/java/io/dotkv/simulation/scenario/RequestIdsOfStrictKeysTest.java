@@ -1,5 +1,10 @@
 package io.dotkv.simulation.scenario;
 
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import java.io.IOException;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,11 +56,21 @@ class RequestIdsOfStrictKeysTest {
     private final List<Long> sums = new ArrayList<>();
 
     private boolean hasOldMember;
+    private String hasUnreadablePages = "";
+    private int failedReads;
+    private long calls;
+    private long sentBytes;
+    private long syncs;
     private final SimulatedCluster c =
             SimulatedCluster.of(Setup.of(3).withLateNodes(1).withDataLoss().with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage storage) {
-                    return node.name().equals("n3") ? perhapsOld(storage) : storage;
+                    return counting(node.name().equals("n3") ? perhapsOld(storage) : storage);
+                }
+
+                @Override
+                public Engine engine(NodeId node, Engine engine) {
+                    return watched(node, engine);
                 }
             }));
     private final ScriptedNode n1 = c.node("n1");
@@ -63,6 +78,33 @@ class RequestIdsOfStrictKeysTest {
     @AfterEach
     void close() {
         c.close();
+    }
+
+    private Storage counting(Storage storage) {
+        return new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
+            calls++;
+            sentBytes += request.call().step() instanceof PaxosCall.Accept accept ? Leaf.sizeBytes(accept.row().leaves()) : 0;
+            return storage.call(request);
+        });
+    }
+
+    private Engine watched(NodeId node, Engine real) {
+        return new ForwardingEngine(real) {
+            @Override
+            public void write(Batch batch, boolean sync) {
+                syncs += sync ? 1 : 0;
+                super.write(batch, sync);
+            }
+
+            @Override
+            public Cursor scan(byte[] from, byte[] to) {
+                if (node.name().equals(hasUnreadablePages) && com.google.common.primitives.Bytes.indexOf(from, KeySpace.RECEIPTS.prefix().array()) >= 0) {
+                    failedReads++;
+                    throw new DamagedDataException("a bad sector", new IOException());
+                }
+                return super.scan(from, to);
+            }
+        };
     }
 
     private Storage perhapsOld(Storage storage) {
@@ -140,6 +182,35 @@ class RequestIdsOfStrictKeysTest {
         assertThatThrownBy(() -> c.done(
                         n1.replication().strict().write(ROW, other, TransactionId.of("id-1"), n1.deadlineNanos())))
                 .hasMessageContaining("another change");
+    }
+
+    /** A write is one proposal and three accepts. It waits for no other write, and shares its syncs with them. */
+    @Test
+    void concurrentWritesTakeOneRoundEachAndShareTheirSyncs() {
+        write(640);
+        calls = 0;
+        sentBytes = 0;
+        syncs = 0;
+
+        write(1280);
+
+        assertThat(calls / 1280.0).isBetween(4.0, 4.2);
+        assertThat(syncs / 1280.0).as("of three replicas").isStrictlyBetween(0.0, 1.0);
+        assertThat(sentBytes / 1280).isLessThan(8_000);
+    }
+
+    @Test
+    void aProposerThatCannotReadThePagesLeavesTheKeyToAnother() {
+        write(AT_ONCE);
+        ScriptedNode first = proposer();
+        hasUnreadablePages = first.name();
+
+        write(640);
+
+        assertThat(failedReads).isPositive();
+        assertThat(proposer()).isNotEqualTo(first);
+        assertThat(first.machine().isUp()).isTrue();
+        assertRetriesCountOnce(first);
     }
 
     @Test

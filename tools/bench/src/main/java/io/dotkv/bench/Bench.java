@@ -1,5 +1,6 @@
 package io.dotkv.bench;
 
+import io.dotkv.client.StrictRoute;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;
@@ -42,7 +43,7 @@ final class Bench implements AutoCloseable {
         this.channels = new Channels(credentials);
         this.settings = settings;
         this.routes = endpoints.stream()
-                .map(endpoint -> settings.path().to(endpoint, channels))
+                .map(endpoint -> settings.workload() == Workload.STRICT ? new StrictRoute(endpoint, channels) : settings.path().to(endpoint, channels))
                 .toList();
     }
 

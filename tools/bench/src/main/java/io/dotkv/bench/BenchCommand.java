@@ -45,7 +45,8 @@ public final class BenchCommand extends ConsoleCommand {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "Operation mix: ${COMPLETION-CANDIDATES} (percentage of gets). Default: ${DEFAULT-VALUE}.")
+            description = "Operation mix: ${COMPLETION-CANDIDATES} (percentage of gets). strict puts strict keys by single calls, "
+ + "each with a request id. Default: ${DEFAULT-VALUE}.")
     private Workload workload = Workload.MIX95;
 
     @Option(
@@ -152,6 +153,7 @@ public final class BenchCommand extends ConsoleCommand {
         check(
                 seconds >= 1 && warmUp >= 0 && operations >= 1 && (progress == null || progress >= 1),
                 "--seconds, --operations and --progress are at least 1, --warmup at least 0");
+        check(!floor || workload != Workload.STRICT, "--floor excludes --workload strict");
         if (batch != null) {
             check(batch >= 1 && batch <= 1000, "--batch is 1 to 1000");
             check(workload == Workload.GET || workload == Workload.PUT, "--batch requires --workload get or put");
@@ -174,7 +176,7 @@ public final class BenchCommand extends ConsoleCommand {
     }
 
     private int run(Bench bench, Optional<Program> program) throws IOException, InterruptedException {
-        if (workload != Workload.PUT && !noPreload && !preload(bench)) {
+        if (workload.readPercent() > 0 && !noPreload && !preload(bench)) {
             var _ = removeKeys(bench);
             return ExitCode.UNAVAILABLE;
         }
@@ -217,7 +219,7 @@ public final class BenchCommand extends ConsoleCommand {
             return true;
         }
         if (bench.isCutShort()) {
-            console.say("keys were left behind; remove them with: dotkv delete --prefix bench:");
+            console.say(workload == Workload.STRICT ? "keys were left behind; list them with: dotkv scan --strict --prefix bench:" : "keys were left behind; remove them with: dotkv delete --prefix bench:");
             return false;
         }
         console.say("removing " + bench.keysPut() + " keys; --keep keeps them.");
@@ -242,7 +244,7 @@ public final class BenchCommand extends ConsoleCommand {
                 Duration.ofSeconds(warmUp),
                 Duration.ofSeconds(seconds),
                 operations,
-                path,
+                workload == Workload.STRICT ? Route.Path.UNARY : path,
                 level.message(),
                 timeout);
     }

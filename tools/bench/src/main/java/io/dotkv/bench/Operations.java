@@ -1,5 +1,6 @@
 package io.dotkv.bench;
 
+import java.util.UUID;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.proto.replication.v1.DeleteRequest;
@@ -43,8 +44,10 @@ final class Operations {
     PipelineRequest.Builder put(int key) {
         int offset = random.nextInt(POOL_BYTES);
         written.set(key);
+        String id = settings.workload() == Workload.STRICT ? UUID.randomUUID().toString() : "";
         return PipelineRequest.newBuilder()
                 .setPut(PutRequest.newBuilder()
+                        .setRequestId(id)
                         .setRawKey(key(key))
                         .setRawValue(pool.substring(offset, offset + settings.valueBytes()))
                         .setConsistency(settings.consistency()));

@@ -10,7 +10,9 @@ enum Workload {
     /** Half gets, half puts. */
     MIX50(50),
     /** Gets, and a put now and then: 95 to 5. */
-    MIX95(95);
+    MIX95(95),
+    /** Puts of strict keys, each with a UUID as its request id. */
+    STRICT(0);
 
     private final int readPercent;
 
