@@ -84,6 +84,15 @@ final class StrictToolsTest {
     }
 
     @Test
+    void theBenchmarkWritesOneStrictKeyAndRemovesIt() {
+        String bench = "bench --workload strict --key-count 1 --value-size 16 --warmup 0 --operations 300 -o json";
+        assertThat(ok(bench + " --seconds 100 --keep")).contains("\"failures\":0");
+        assertThat(ok("scan --strict --prefix bench: -o raw")).isEqualTo("bench:0000000000");
+        ok(bench + " --seconds 100");
+        assertThat(ok("count --strict --prefix bench: -o raw")).isEqualTo("0");
+    }
+
+    @Test
     void aNameThatOnlyTheOtherKeySpaceHasIsToldApart() {
         ok("strict put only-strict v");
         ok("put only-ordinary v");
@@ -91,6 +100,8 @@ final class StrictToolsTest {
             Calls.await("the hint", () -> run(1, command + " only-strict").err().contains("dotkv strict get"));
             assertThat(run(1, command + " in-neither").err()).doesNotContain("strict");
         }
+        Calls.await("the hint", () -> run(1, "get in-neither only-ordinary only-strict").err().contains("2 keys have no plain value. There is a strict key only-strict"));
+        assertThat(run(1, "get in-neither only-ordinary").err()).doesNotContain("strict");
         Calls.await("the hint", () -> run(1, "strict get only-ordinary").err().contains("an ordinary key"));
     }
 }

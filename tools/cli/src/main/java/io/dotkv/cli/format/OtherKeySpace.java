@@ -1,5 +1,7 @@
 package io.dotkv.cli.format;
 
+import java.util.concurrent.TimeUnit;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
@@ -17,6 +19,8 @@ import java.util.Optional;
  * another, or empty. A hint asks one node for a second at most, and never fails its command.
  */
 public final class OtherKeySpace {
+    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private OtherKeySpace() {}
 
     /** For an ordinary key without a value. */
@@ -29,6 +33,17 @@ public final class OtherKeySpace {
                         .filter(answer -> answer.getEntry().getVersion() != 0)
                         .isPresent();
         return exists ? " There is a strict key " + DisplayText.line(key) + ": use \"dotkv strict get\"." : "";
+    }
+
+    /** For the first of several ordinary keys that has one. It begins no call after a second. */
+    public static String strictHint(Client client, List<ByteString> keys) {
+        long startNanos = System.nanoTime();
+        return keys.stream()
+                .takeWhile(_ -> System.nanoTime() - startNanos < SEARCH_NANOS)
+                .map(key -> strictHint(client, key))
+                .filter(hint -> !hint.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     /** For a strict key without a value. */

@@ -1,5 +1,9 @@
 package io.dotkv.cli.keys;
 
+import io.dotkv.cli.format.OtherKeySpace;
+import io.dotkv.client.Client;
+import java.util.ArrayList;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.dotkv.cli.format.Console;
@@ -18,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints one line for each key, and keeps what determines the exit code. */
 final class BatchOutput {
+    /** Each costs a call when the command ends. */
+    private static final int MOST_ABSENT = 20;
+
+    private final List<ByteString> absent = new ArrayList<>();
     private final Console console;
     private final Output form;
     private Table table = new Table();
@@ -37,6 +45,9 @@ final class BatchOutput {
     void read(ByteString key, GetResponse response, int room) {
         int values = response.getValuesCount();
         missing += values == 0 ? 1 : 0;
+        if (values == 0 && response.getTypesCount() == 0 && absent.size() < MOST_ABSENT) {
+            absent.add(key);
+        }
         conflicts += values > 1 ? 1 : 0;
         ByteString newest = values == 0 ? ByteString.EMPTY : DisplayText.bytes(response.getValues(0));
         String text = values == 0 ? "(no value)" : DisplayText.line(DisplayText.text(newest, room));
@@ -93,7 +104,7 @@ final class BatchOutput {
      *
      * @throws CallFailed an unknown outcome if there is one, otherwise the first failure
      */
-    int end(long keys) throws CallFailed {
+    int end(Client client, long keys) throws CallFailed {
         if (worst != null) {
             console.say("of " + DisplayText.count(keys, "key", "keys") + ": " + succeeded + " succeeded, " + failed
                     + " failed, " + (keys - succeeded - failed) + " not sent.");
@@ -104,7 +115,7 @@ final class BatchOutput {
             return ExitCode.CONDITION_FAILED;
         }
         if (missing > 0) {
-            console.say(DisplayText.count(missing, "key has", "keys have") + " no plain value.");
+            console.say(DisplayText.count(missing, "key has", "keys have") + " no plain value." + OtherKeySpace.strictHint(client, absent));
         }
         if (conflicts > 0) {
             console.say(DisplayText.count(conflicts, "key has", "keys have") + " concurrent values (siblings).");

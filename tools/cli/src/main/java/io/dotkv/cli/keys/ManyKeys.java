@@ -71,12 +71,12 @@ public final class ManyKeys {
                 }
                 output.flush();
             }
-        }
         if (keys == 0) {
             console.say("no key with this prefix has a plain value.");
             return ExitCode.NOT_FOUND;
         }
-        return output.end(keys);
+        return output.end(client, keys);
+        }
     }
 
     private static GetResponse asGet(Entry entry) {
@@ -158,8 +158,8 @@ public final class ManyKeys {
                 }
                 output.flush();
             }
+        return output.end(client, items.size());
         }
-        return output.end(items.size());
     }
 
     /** A batch ends before a key that it already has, because its operations have no order. */
