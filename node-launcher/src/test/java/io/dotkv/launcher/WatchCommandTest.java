@@ -1,15 +1,13 @@
 package io.dotkv.launcher;
 
-import com.google.protobuf.Any;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.Code;
-import com.google.rpc.Status;
-import io.grpc.protobuf.StatusProto;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.Any;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
 import io.dotkv.proto.feed.v1.Change;
 import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.CommitResponse;
@@ -19,11 +17,13 @@ import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,8 +49,12 @@ class WatchCommandTest {
                     public void watch(WatchRequest request, StreamObserver<WatchResponse> out) {
                         ServerCallStreamObserver<WatchResponse> stream = (ServerCallStreamObserver<WatchResponse>) out;
                         if (request.hasToken() && !request.getToken().equals("first")) {
-                            out.onError(StatusProto.toStatusException(Status.newBuilder().setCode(Code.INVALID_ARGUMENT_VALUE)
-                               .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("MALFORMED_TOKEN").build())).build()));
+                            out.onError(StatusProto.toStatusException(Status.newBuilder()
+                                    .setCode(Code.INVALID_ARGUMENT_VALUE)
+                                    .addDetails(Any.pack(ErrorInfo.newBuilder()
+                                            .setReason("MALFORMED_TOKEN")
+                                            .build()))
+                                    .build()));
                             return;
                         }
                         stream.setOnCancelHandler(() -> {});

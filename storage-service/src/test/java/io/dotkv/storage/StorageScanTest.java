@@ -79,7 +79,10 @@ class StorageScanTest {
         }
     }
 
-    /** The next page begins at any key of the previous one, as after a merge with the pages of other storages. A first page is often repeated. */
+    /**
+     * The next page begins at any key of the previous one, as after a merge with the pages of other storages. A first
+     * page is often repeated.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eachPageShowsWhatWasWrittenAndDeletedSinceThePreviousOne(boolean isReverse) {

@@ -47,12 +47,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The records of request ids are unreadable, and the rows are not. No change is left half done, and the node goes on. */
+/**
+ * The records of request ids are unreadable, and the rows are not. No change is left half done, and the node goes on.
+ */
 class UnreadableRecordsTest {
     private static final long MILLI = 1_000_000;
     private static final Key KEY = Key.of("cart");
     private static final EngineKeys KEYS = new EngineKeys(new PartitionId(0));
-    private static final Range<Bytes> RECORDS = Range.closedOpen(Bytes.wrap(KEYS.write(0)), Bytes.wrap(KEYS.duplicatesEnd()));
+    private static final Range<Bytes> RECORDS =
+            Range.closedOpen(Bytes.wrap(KEYS.write(0)), Bytes.wrap(KEYS.duplicatesEnd()));
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final List<Throwable> fatal = new ArrayList<>();
@@ -75,10 +78,22 @@ class UnreadableRecordsTest {
             }
         };
         ScheduledWorkers workers = new ScheduledWorkers(time.process(), ScheduledWorkers.Pace.of(MILLI, MILLI));
-        storage = new LocalStorage(engine, new MemoryIdentityStore(), StorageRig.settings(StorageSettings.Durability.SYNC),
+        storage = new LocalStorage(
+                engine,
+                new MemoryIdentityStore(),
+                StorageRig.settings(StorageSettings.Durability.SYNC),
                 new StoragePorts(time, new SeededRandom(1), "boot", workers, fatal::add));
         done(storage.call(new Requests.Assume(new Assignment(
-                "c".repeat(32), new NodeId("n1"), 1, 1, 0, 1, 1, StorageRig.held(1, 1, List.of()), List.of(), Retirements.NONE))));
+                "c".repeat(32),
+                new NodeId("n1"),
+                1,
+                1,
+                0,
+                1,
+                1,
+                StorageRig.held(1, 1, List.of()),
+                List.of(),
+                Retirements.NONE))));
     }
 
     private void read(byte[] place) {
@@ -115,7 +130,8 @@ class UnreadableRecordsTest {
     }
 
     private Delta putOfNode2() {
-        return MultiValueRegister.replaceSeen(KEY, new Dot(new Actor(2, 1), 1), HybridTime.ofMillis(1), Bytes.utf8("pears"), Row.EMPTY);
+        return MultiValueRegister.replaceSeen(
+                KEY, new Dot(new Actor(2, 1), 1), HybridTime.ofMillis(1), Bytes.utf8("pears"), Row.EMPTY);
     }
 
     /** An event in the clock without its value would be taken for a deletion, by all replicas. */

@@ -1,27 +1,27 @@
 package io.dotkv.acceptance;
 
-import io.dotkv.launcher.Run;
-import io.dotkv.storage.api.Partitioning;
-import io.dotkv.kernel.Key;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.IntStream;
-import java.util.function.Function;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.kernel.Key;
+import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ScrubRequest;
 import io.dotkv.proto.replication.v1.ScrubResponse;
+import io.dotkv.storage.api.Partitioning;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +76,9 @@ class DamagedFileTest {
                 .toList();
         try (RunningCluster cluster = new RunningCluster(1, RunningNode::start, "--compression", "none")) {
             Function<String, Run> run = line -> Run.of((line + " -t 30s -e " + cluster.endpoints()).split(" "));
-            keys.forEach(key -> assertThat(run.apply("put " + key + " " + (key + ",").repeat(5_000)).exitCode()).isZero());
+            keys.forEach(key -> assertThat(run.apply("put " + key + " " + (key + ",").repeat(5_000))
+                            .exitCode())
+                    .isZero());
             restart(cluster.node(1));
             // No start reads the block of the row in the middle.
             assertThat(cluster.node(1).stop()).isZero();
@@ -86,7 +88,9 @@ class DamagedFileTest {
             assertThat(run.apply("get " + keys.get(1)).exitCode()).isNotIn(0, 1);
 
             String status = run.apply("cluster status").out();
-            assertThat(status).contains("n1 has 1 damaged row", "n1 has partly unreadable files; restart it").doesNotContain("is whole");
+            assertThat(status)
+                    .contains("n1 has 1 damaged row", "n1 has partly unreadable files; restart it")
+                    .doesNotContain("is whole");
         }
     }
 

@@ -100,7 +100,11 @@ final class StrictToolsTest {
             Calls.await("the hint", () -> run(1, command + " only-strict").err().contains("dotkv strict get"));
             assertThat(run(1, command + " in-neither").err()).doesNotContain("strict");
         }
-        Calls.await("the hint", () -> run(1, "get in-neither only-ordinary only-strict").err().contains("2 keys have no plain value. There is a strict key only-strict"));
+        Calls.await(
+                "the hint",
+                () -> run(1, "get in-neither only-ordinary only-strict")
+                        .err()
+                        .contains("2 keys have no plain value. There is a strict key only-strict"));
         assertThat(run(1, "get in-neither only-ordinary").err()).doesNotContain("strict");
         Calls.await("the hint", () -> run(1, "strict get only-ordinary").err().contains("an ordinary key"));
     }

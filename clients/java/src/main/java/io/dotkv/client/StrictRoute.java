@@ -1,9 +1,9 @@
 package io.dotkv.client;
 
 import io.dotkv.proto.replication.v1.DeleteResponse;
-import io.dotkv.proto.strict.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
+import io.dotkv.proto.strict.v1.DeleteRequest;
 import io.dotkv.proto.strict.v1.PutRequest;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import java.time.Duration;
@@ -20,9 +20,14 @@ public final class StrictRoute implements Route {
     public void send(PipelineRequest.Builder operation, Duration timeout, Ended ended) {
         UnaryRoute.Call call = new UnaryRoute.Call(CallFailed.Kind.WRITE, timeout, ended);
         if (operation.getDelete().hasRawKey()) {
-            calls.make(call, StrictServiceGrpc.getDeleteMethod(),
-                DeleteRequest.newBuilder().setKeyBytes(operation.getDelete().getRawKey()).setRequestId(operation.getDelete().getRequestId()).build(),
-                (response, applied) -> response.setDelete(DeleteResponse.getDefaultInstance()));
+            calls.make(
+                    call,
+                    StrictServiceGrpc.getDeleteMethod(),
+                    DeleteRequest.newBuilder()
+                            .setKeyBytes(operation.getDelete().getRawKey())
+                            .setRequestId(operation.getDelete().getRequestId())
+                            .build(),
+                    (response, applied) -> response.setDelete(DeleteResponse.getDefaultInstance()));
             return;
         }
         var put = operation.getPut();
@@ -37,7 +42,7 @@ public final class StrictRoute implements Route {
             strict.setTtl(put.getTtl());
         }
         calls.make(
-call,
+                call,
                 StrictServiceGrpc.getPutMethod(),
                 strict.build(),
                 (response, applied) -> response.setPut(PutResponse.getDefaultInstance()));

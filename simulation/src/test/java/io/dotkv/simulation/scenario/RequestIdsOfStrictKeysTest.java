@@ -1,10 +1,5 @@
 package io.dotkv.simulation.scenario;
 
-import io.dotkv.storage.api.engine.DamagedDataException;
-import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.Cursor;
-import io.dotkv.storage.api.engine.Engine;
-import java.io.IOException;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,12 +22,17 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.ReceiptPages;
 import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.api.strict.TransactionId;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +83,9 @@ class RequestIdsOfStrictKeysTest {
     private Storage counting(Storage storage) {
         return new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
             calls++;
-            sentBytes += request.call().step() instanceof PaxosCall.Accept accept ? Leaf.sizeBytes(accept.row().leaves()) : 0;
+            sentBytes += request.call().step() instanceof PaxosCall.Accept accept
+                    ? Leaf.sizeBytes(accept.row().leaves())
+                    : 0;
             return storage.call(request);
         });
     }
@@ -98,7 +100,10 @@ class RequestIdsOfStrictKeysTest {
 
             @Override
             public Cursor scan(byte[] from, byte[] to) {
-                if (node.name().equals(hasUnreadablePages) && com.google.common.primitives.Bytes.indexOf(from, KeySpace.RECEIPTS.prefix().array()) >= 0) {
+                if (node.name().equals(hasUnreadablePages)
+                        && com.google.common.primitives.Bytes.indexOf(
+                                        from, KeySpace.RECEIPTS.prefix().array())
+                                >= 0) {
                     failedReads++;
                     throw new DamagedDataException("a bad sector", new IOException());
                 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers where recent pages of scans ended in each partition, so that the next page, or the same first page again,
- * seeks only in the partitions from which it returns rows. A bookmark saves work and never changes a result. Bounded; any thread.
+ * seeks only in the partitions from which it returns rows. A bookmark saves work and never changes a result. Bounded;
+ * any thread.
  */
 final class ScanBookmarks {
     private static final int MAX_BOOKMARKS = 64;
@@ -71,7 +72,10 @@ final class ScanBookmarks {
 
     private record Bookmark(Requests.Scan request, Map<PartitionId, Gap> gaps, long sizeBytes) {}
 
-    /** Removes the bookmark of the nearest earlier page of the same scan, or of the same first page, and returns its gaps. */
+    /**
+     * Removes the bookmark of the nearest earlier page of the same scan, or of the same first page, and returns its
+     * gaps.
+     */
     synchronized Map<PartitionId, Gap> take(Requests.Scan request) {
         Comparator<Bookmark> order = Comparator.comparing(each -> each.request.after(), request.range()::compare);
         int nearest = -1;
@@ -79,7 +83,8 @@ final class ScanBookmarks {
             Bookmark each = oldestFirst.get(index);
             if (each.request.prefix().equals(request.prefix())
                     && each.request.range().equals(request.range())
-                    && (each.request.after().isEmpty() || request.range().precedes(each.request.after(), request.after()))
+                    && (each.request.after().isEmpty()
+                            || request.range().precedes(each.request.after(), request.after()))
                     && (nearest < 0 || order.compare(each, oldestFirst.get(nearest)) >= 0)) {
                 nearest = index;
             }

@@ -69,9 +69,9 @@ final class Scanner {
         List<KeyedRow> rows = merge(sources);
         boolean isLast = sources.stream().allMatch(source -> source.next() == null);
         // Also after the last page: other storages can have more, and a scan can be repeated.
-            Map<PartitionId, Gap> gaps = new TreeMap<>();
-            sources.forEach(source -> gaps.put(source.partition, new Gap(source.version, source.after, source.next())));
-            bookmarks.keep(request, gaps);
+        Map<PartitionId, Gap> gaps = new TreeMap<>();
+        sources.forEach(source -> gaps.put(source.partition, new Gap(source.version, source.after, source.next())));
+        bookmarks.keep(request, gaps);
         return new RowPage(rows, isLast, covered);
     }
 

@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -10,6 +9,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;

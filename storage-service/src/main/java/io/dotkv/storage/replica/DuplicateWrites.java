@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -12,6 +11,7 @@ import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.retry.DuplicateWriteRules;
 import io.dotkv.storage.replica.retry.WriteIdTable;

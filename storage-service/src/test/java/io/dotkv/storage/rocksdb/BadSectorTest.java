@@ -1,12 +1,12 @@
 package io.dotkv.storage.rocksdb;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.dotkv.storage.StorageRig.done;
 import static io.dotkv.storage.StorageRig.putting;
 import static io.dotkv.storage.StorageRig.reading;
 import static io.dotkv.storage.StorageRig.refusal;
 import static io.dotkv.storage.StorageRig.soon;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;

@@ -121,7 +121,9 @@ class ScanCostTest {
         }
     }
 
-    /** Returns the number of rows. Each scan has another end behind all keys, so it finds no bookmark of an earlier one. */
+    /**
+     * Returns the number of rows. Each scan has another end behind all keys, so it finds no bookmark of an earlier one.
+     */
     private int scan(String prefix, int limit, boolean isReverse) {
         ScanRange range = new ScanRange(Bytes.EMPTY, Bytes.utf8("~" + scans++), isReverse);
         Bytes after = Bytes.EMPTY;
@@ -174,7 +176,8 @@ class ScanCostTest {
 
     private long seeksOfFirstPage(String prefix, int limit) {
         work.reset();
-        done(storage.call(new Requests.Scan(0, Bytes.EMPTY, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), ScanRange.ALL)));
+        done(storage.call(new Requests.Scan(
+                0, Bytes.EMPTY, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), ScanRange.ALL)));
         return work.getSeekOnMemtableCount();
     }
 

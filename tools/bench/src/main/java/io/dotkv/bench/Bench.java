@@ -1,10 +1,10 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.StrictRoute;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;
 import io.dotkv.client.Route;
+import io.dotkv.client.StrictRoute;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -43,7 +43,9 @@ final class Bench implements AutoCloseable {
         this.channels = new Channels(credentials);
         this.settings = settings;
         this.routes = endpoints.stream()
-                .map(endpoint -> settings.workload() == Workload.STRICT ? new StrictRoute(endpoint, channels) : settings.path().to(endpoint, channels))
+                .map(endpoint -> settings.workload() == Workload.STRICT
+                        ? new StrictRoute(endpoint, channels)
+                        : settings.path().to(endpoint, channels))
                 .toList();
     }
 

@@ -45,8 +45,9 @@ public final class BenchCommand extends ConsoleCommand {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "Operation mix: ${COMPLETION-CANDIDATES} (percentage of gets). strict puts strict keys by single calls, "
- + "each with a request id. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Operation mix: ${COMPLETION-CANDIDATES} (percentage of gets). strict puts strict keys by single calls, "
+                            + "each with a request id. Default: ${DEFAULT-VALUE}.")
     private Workload workload = Workload.MIX95;
 
     @Option(
@@ -219,7 +220,10 @@ public final class BenchCommand extends ConsoleCommand {
             return true;
         }
         if (bench.isCutShort()) {
-            console.say(workload == Workload.STRICT ? "keys were left behind; list them with: dotkv scan --strict --prefix bench:" : "keys were left behind; remove them with: dotkv delete --prefix bench:");
+            console.say(
+                    workload == Workload.STRICT
+                            ? "keys were left behind; list them with: dotkv scan --strict --prefix bench:"
+                            : "keys were left behind; remove them with: dotkv delete --prefix bench:");
             return false;
         }
         console.say("removing " + bench.keysPut() + " keys; --keep keeps them.");

@@ -1,6 +1,5 @@
 package io.dotkv.bench;
 
-import java.util.UUID;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.proto.replication.v1.DeleteRequest;
@@ -10,6 +9,7 @@ import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
 import java.util.BitSet;
 import java.util.SplittableRandom;
+import java.util.UUID;
 
 /**
  * Creates the operations of a benchmark. Values are slices of random bytes, so that nothing on the way can compress

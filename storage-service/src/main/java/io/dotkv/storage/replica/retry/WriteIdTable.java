@@ -1,16 +1,16 @@
 package io.dotkv.storage.replica.retry;
 
-import io.dotkv.kernel.Leaf;
-import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.store.EngineKeys;

@@ -313,10 +313,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         answers.giveUp();
         enterClock(delta);
         writes.unsettle(delta.key());
-        staging.replaceDamaged(
-                delta.key(),
-isMarked,
-                new Row(delta.leaves(), delta.context()).strip(clock()));
+        staging.replaceDamaged(delta.key(), isMarked, new Row(delta.leaves(), delta.context()).strip(clock()));
     }
 
     /** Remembers which shares of counters go without a newer share of the same actor. */

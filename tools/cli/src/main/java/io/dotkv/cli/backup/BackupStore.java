@@ -127,7 +127,8 @@ public final class BackupStore {
         Matcher checksum = SHA_256.matcher(text(number, CHECKSUM).toLowerCase(Locale.ROOT));
         if (!checksum.find()) {
             throw damaged(number, CHECKSUM, "it holds no checksum");
-        } else if (Stream.of(json, json.stripTrailing() + "\n").noneMatch(form -> checksumOf(form).startsWith(checksum.group()))) {
+        } else if (Stream.of(json, json.stripTrailing() + "\n")
+                .noneMatch(form -> checksumOf(form).startsWith(checksum.group()))) {
             // The second form is the written one, if a transfer as text has changed the end of its only line.
             throw damaged(number, MANIFEST, "its checksum is wrong");
         }

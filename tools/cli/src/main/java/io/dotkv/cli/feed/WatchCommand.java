@@ -1,13 +1,10 @@
 package io.dotkv.cli.feed;
 
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.transfer.BadLine;
-import io.dotkv.cli.transfer.TextInput;
-import java.io.InputStream;
 import static io.dotkv.cli.format.UsageException.refuse;
 
 import com.google.protobuf.Timestamp;
 import io.dotkv.cli.format.ConsoleCommand;
+import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.FileErrors;
 import io.dotkv.cli.format.UsageException;
@@ -15,6 +12,8 @@ import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.cli.transfer.BadLine;
+import io.dotkv.cli.transfer.TextInput;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.feed.v1.CommitRequest;
@@ -24,6 +23,7 @@ import io.dotkv.proto.feed.v1.Mode;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -148,7 +148,8 @@ public final class WatchCommand extends ConsoleCommand {
                     .run(client);
         } catch (CallFailed failure) {
             if (position != null && failure.reason().equals("MALFORMED_TOKEN")) {
-                console.say(DisplayText.line(position.toString()) + " holds no position. Restore the file, or delete it to begin anew.");
+                console.say(DisplayText.line(position.toString())
+                        + " holds no position. Restore the file, or delete it to begin anew.");
             }
             throw failure;
         }

@@ -1,7 +1,5 @@
 package io.dotkv.cli.format;
 
-import java.util.concurrent.TimeUnit;
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
@@ -12,7 +10,9 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.strict.v1.GetRequest;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.grpc.MethodDescriptor;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Tells a person whose key has no value that the other key space has that name. Each hint is a sentence that follows

@@ -1,22 +1,22 @@
 package io.dotkv.cli.keys;
 
-import io.dotkv.cli.format.OtherKeySpace;
-import io.dotkv.client.Client;
-import java.util.ArrayList;
-import java.util.List;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.format.Json;
+import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Table;
 import io.dotkv.client.CallFailed;
+import io.dotkv.client.Client;
 import io.dotkv.client.RetryDecision;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PutResponse;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +115,8 @@ final class BatchOutput {
             return ExitCode.CONDITION_FAILED;
         }
         if (missing > 0) {
-            console.say(DisplayText.count(missing, "key has", "keys have") + " no plain value." + OtherKeySpace.strictHint(client, absent));
+            console.say(DisplayText.count(missing, "key has", "keys have") + " no plain value."
+                    + OtherKeySpace.strictHint(client, absent));
         }
         if (conflicts > 0) {
             console.say(DisplayText.count(conflicts, "key has", "keys have") + " concurrent values (siblings).");

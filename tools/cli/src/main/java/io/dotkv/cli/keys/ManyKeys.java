@@ -71,11 +71,11 @@ public final class ManyKeys {
                 }
                 output.flush();
             }
-        if (keys == 0) {
-            console.say("no key with this prefix has a plain value.");
-            return ExitCode.NOT_FOUND;
-        }
-        return output.end(client, keys);
+            if (keys == 0) {
+                console.say("no key with this prefix has a plain value.");
+                return ExitCode.NOT_FOUND;
+            }
+            return output.end(client, keys);
         }
     }
 
@@ -158,7 +158,7 @@ public final class ManyKeys {
                 }
                 output.flush();
             }
-        return output.end(client, items.size());
+            return output.end(client, items.size());
         }
     }
 

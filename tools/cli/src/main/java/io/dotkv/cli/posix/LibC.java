@@ -42,7 +42,8 @@ final class LibC {
         MemoryLayout[] layouts = Stream.of(arguments)
                 .map(argument -> argument instanceof MemorySegment ? ADDRESS : JAVA_INT)
                 .toArray(MemoryLayout[]::new);
-        return Linker.nativeLinker().downcallHandle(address(function), FunctionDescriptor.of(JAVA_INT, layouts), options);
+        return Linker.nativeLinker()
+                .downcallHandle(address(function), FunctionDescriptor.of(JAVA_INT, layouts), options);
     }
 
     private static int invoke(MethodHandle function, Object[] arguments) {

@@ -1,11 +1,11 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.posix.QuitSignal;
 import io.dotkv.cli.format.Console;
 import io.dotkv.cli.format.DisplayText;
 import io.dotkv.cli.format.ExitCode;
 import io.dotkv.cli.posix.NotStarted;
 import io.dotkv.cli.posix.ProcessGroup;
+import io.dotkv.cli.posix.QuitSignal;
 import io.dotkv.cli.posix.Signal;
 import io.dotkv.cli.posix.Signals;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class LockedJob implements AutoCloseable {
     /** Returns the exit code, when the lock can be given up. */
     int run(List<String> command, long token, Supplier<Duration> leaseLeft) throws InterruptedException {
         try (ProcessGroup job = ProcessGroup.start(command, "DOTKV_LOCK_TOKEN=" + token, periods.lostGrace());
- QuitSignal quit = new QuitSignal()) {
+                QuitSignal quit = new QuitSignal()) {
             int exitCode = supervise(job, quit, leaseLeft);
             if (supervision.isLost()) {
                 console.say("the lease could not be kept alive, so the command was stopped.");
