@@ -1,5 +1,7 @@
 package io.dotkv.simulation;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -15,7 +17,6 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
-import io.dotkv.storage.api.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -42,7 +42,8 @@ final class FinalStateReader {
      */
     static FinalState read(World world, LongConsumer pass, boolean withDigests) {
         Map<NodeId, ClusterView> views = new TreeMap<>();
-        List<Looking> looks = new ArrayList<>();
+        List<CompletableFuture<ReplicaState>> replicas = new ArrayList<>();
+        List<CompletableFuture<Optional<ReplicaDigests>>> digests = new ArrayList<>();
         Map<NodeId, ReplicationStatus.Care> scrubs = new TreeMap<>();
         List<String> unready = new ArrayList<>();
         world.operator().ifPresent(operator -> unready.addAll(operator.open()));
@@ -50,90 +51,63 @@ final class FinalStateReader {
             node.trouble().ifPresent(unready::add);
             node.view().filter(view -> node.departure().isEmpty()).ifPresent(view -> {
                 views.put(node.id(), view);
-                looks.add(new Looking(node, withDigests));
+                for (PartitionClock clock : node.clocks(Set.of()).orElse(List.of())) {
+                    replicas.add(state(node, clock));
+                    if (withDigests && clock.voting()) {
+                        digests.add(digest(node, clock));
+                    }
+                }
                 scrubs.put(node.id(), node.replication().status().care());
             });
         }
-        for (long waited = 0; waited < PATIENCE_NANOS && !looks.stream().allMatch(Looking::isDone); ) {
+        List<CompletableFuture<?>> all = ImmutableList.copyOf(Iterables.concat(replicas, digests));
+        for (long waited = 0; waited < PATIENCE_NANOS && !all.stream().allMatch(CompletableFuture::isDone); ) {
             pass.accept(World.SECOND / 10);
             waited += World.SECOND / 10;
         }
         return new FinalState(
                 views,
-                looks.stream().flatMap(look -> look.replicas().stream()).toList(),
+                done(replicas).toList(),
                 unready,
-                looks.stream().flatMap(look -> look.digests().stream()).toList(),
+                done(digests).flatMap(Optional::stream).toList(),
                 scrubs);
     }
 
-    /** A look at one node. */
-    private static final class Looking {
-        private final NodeId node;
-        private final List<CompletableFuture<ReplicaState>> replicas = new ArrayList<>();
-        private final List<CompletableFuture<Optional<ReplicaDigests>>> digests = new ArrayList<>();
+    private static <T> Stream<T> done(List<CompletableFuture<T>> answers) {
+        return answers.stream().filter(CompletableFuture::isDone).map(CompletableFuture::join);
+    }
 
-        Looking(SimulatedNode node, boolean withDigests) {
-            this.node = node.id();
-            Storage storage = node.storage();
-            long deadlineNanos = node.clock().monotonicNanos() + PATIENCE_NANOS;
-            if (storage.call(new Requests.Clocks(Set.of()))
-                            .toCompletableFuture()
-                            .getNow(Outcome.unknown(""))
-                    instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
-                clocks.forEach(clock -> {
-                    Requests.Scan scan = new Requests.Scan(
-                            0, Bytes.EMPTY, Bytes.EMPTY, ALL_ROWS, Set.of(clock.partition()), deadlineNanos);
-                    replicas.add(storage.call(scan)
-                            .thenApply(outcome -> state(clock, outcome))
-                            .toCompletableFuture());
-                    if (withDigests && clock.voting()) {
-                        digests.add(digest(storage, clock, deadlineNanos).toCompletableFuture());
-                    }
-                });
-            }
-        }
-
-        private CompletionStage<Optional<ReplicaDigests>> digest(
-                Storage storage, PartitionClock clock, long deadlineNanos) {
-            Requests.Digest request = new Requests.Digest(
-                    Long.MAX_VALUE,
-                    clock.partition(),
-                    clock.clock().base(),
-                    Bytes.EMPTY,
-                    List.of(Bytes.EMPTY),
-                    ALL_ROWS,
-                    Long.MAX_VALUE,
-                    deadlineNanos);
-            return storage.call(request)
-                    .thenApply(outcome -> outcome instanceof Outcome.Done<Digests>(Digests done)
-                            ? Optional.of(new ReplicaDigests(node, clock.partition(), done))
-                            : Optional.empty());
-        }
-
-        private ReplicaState state(PartitionClock clock, Outcome<RowPage> outcome) {
+    private static CompletableFuture<ReplicaState> state(SimulatedNode node, PartitionClock clock) {
+        Requests.Scan scan = new Requests.Scan(
+                0, Bytes.EMPTY, Bytes.EMPTY, ALL_ROWS, Set.of(clock.partition()), deadlineNanos(node));
+        return node.storage().call(scan).toCompletableFuture().thenApply(outcome -> {
             Map<Key, Row> rows = new TreeMap<>();
             if (outcome instanceof Outcome.Done<RowPage>(RowPage page)) {
                 page.rows().forEach(keyed -> rows.put(keyed.key(), keyed.row()));
             }
-            return new ReplicaState(node, clock.partition(), clock.clock(), clock.voting(), rows);
-        }
+            return new ReplicaState(node.id(), clock.partition(), clock.clock(), clock.voting(), rows);
+        });
+    }
 
-        boolean isDone() {
-            return Stream.concat(replicas.stream(), digests.stream()).allMatch(CompletableFuture::isDone);
-        }
+    private static CompletableFuture<Optional<ReplicaDigests>> digest(SimulatedNode node, PartitionClock clock) {
+        Requests.Digest request = new Requests.Digest(
+                Long.MAX_VALUE,
+                clock.partition(),
+                clock.clock().base(),
+                Bytes.EMPTY,
+                List.of(Bytes.EMPTY),
+                ALL_ROWS,
+                Long.MAX_VALUE,
+                deadlineNanos(node));
+        return node.storage()
+                .call(request)
+                .toCompletableFuture()
+                .thenApply(outcome -> outcome instanceof Outcome.Done<Digests>(Digests done)
+                        ? Optional.of(new ReplicaDigests(node.id(), clock.partition(), done))
+                        : Optional.empty());
+    }
 
-        List<ReplicaDigests> digests() {
-            return digests.stream()
-                    .filter(CompletableFuture::isDone)
-                    .flatMap(digest -> digest.join().stream())
-                    .toList();
-        }
-
-        List<ReplicaState> replicas() {
-            return replicas.stream()
-                    .filter(CompletableFuture::isDone)
-                    .map(CompletableFuture::join)
-                    .toList();
-        }
+    private static long deadlineNanos(SimulatedNode node) {
+        return node.clock().monotonicNanos() + PATIENCE_NANOS;
     }
 }

@@ -1,7 +1,7 @@
 package io.dotkv.simulation;
 
+import com.google.common.io.Resources;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,12 +18,9 @@ public final class KnownSeeds {
     public record Known(long seed, RunOptions options, String found) {}
 
     public static List<Known> all() {
-        try (InputStream stream = KnownSeeds.class.getResourceAsStream("seeds.txt")) {
-            if (stream == null) {
-                throw new IllegalStateException("the seeds that failed once are not there");
-            }
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
+        try {
+            return Resources.readLines(Resources.getResource(KnownSeeds.class, "seeds.txt"), StandardCharsets.UTF_8)
+                    .stream()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .map(KnownSeeds::known)
                     .toList();

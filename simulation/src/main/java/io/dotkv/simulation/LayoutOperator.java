@@ -42,7 +42,7 @@ final class LayoutOperator {
     }
 
     private void change(LayoutChanges.Kind kind) {
-        NodeId node = anyNode().id();
+        NodeId node = world.anyNode(random).id();
         int number = random.nextInt(5);
         // With fewer than three replicas, the loss of a disk is more than the guarantees allow.
         int replicas = world.shape().losses() > 0 ? 3 + number % 3 : 1 + number;
@@ -86,14 +86,10 @@ final class LayoutOperator {
 
     /** A request that fails is not repeated. It may take effect all the same. */
     private void ask(String what, Function<ClusterAdmin, CompletionStage<?>> request) {
-        SimulatedNode asked = anyNode();
+        SimulatedNode asked = world.anyNode(random);
         if (asked.isUp()) {
             world.trace().event(asked.id().name(), "is asked for " + what);
             var _ = request.apply(new ClusterAdmin(asked.endpoint().services().members(), Runnable::run));
         }
-    }
-
-    private SimulatedNode anyNode() {
-        return world.nodes().get(random.nextInt(world.nodes().size()));
     }
 }

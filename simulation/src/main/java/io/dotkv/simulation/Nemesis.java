@@ -65,7 +65,7 @@ final class Nemesis {
     }
 
     private void strike(Fault fault) {
-        SimulatedNode node = fault.takesMembersOut() ? anyThatMayGo() : anyNode();
+        SimulatedNode node = fault.takesMembersOut() ? anyThatMayGo() : world.anyNode(random);
         world.trace().event(node.id().name(), "is struck by " + fault);
         switch (fault) {
             case KILL -> node.kill();
@@ -74,8 +74,9 @@ final class Nemesis {
             case PAUSE -> pause(node);
             case PARTITION -> divide();
             case DEAF_OR_MUTE -> isolateOneWay(node);
-            case FLAPPING -> flap(node, anyNode(), 1 + random.nextInt(20));
-            case RESET -> world.network().reset(node.host(), anyNode().host());
+            case FLAPPING -> flap(node, world.anyNode(random), 1 + random.nextInt(20));
+            case RESET ->
+                world.network().reset(node.host(), world.anyNode(random).host());
             case CLOCK_JUMP -> jump(node);
             case SLOW_DISK -> {
                 node.disk().slowDown(random.nextInt(500) * World.MILLI);
@@ -86,7 +87,7 @@ final class Nemesis {
             case POWER_LOSS -> damage(node, SimulatedDisk::losePower);
             case LOST_DISK -> damage(node, SimulatedDisk::lose);
             case OLD_DISK -> putBackOldDisk(node);
-            case SWAPPED_ADDRESSES -> swapAddresses(node, anyNode());
+            case SWAPPED_ADDRESSES -> swapAddresses(node, world.anyNode(random));
             case STRANGER -> letStrangerIn(node);
             case LEAVE -> takeOut(node, operator()::retire);
             case REMOVE -> takeOut(node, operator()::remove);
@@ -110,10 +111,6 @@ final class Nemesis {
 
     private Operator operator() {
         return world.operator().orElseThrow();
-    }
-
-    private SimulatedNode anyNode() {
-        return world.nodes().get(random.nextInt(world.nodes().size()));
     }
 
     private SimulatedNode anyThatMayGo() {

@@ -4,9 +4,7 @@ import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.state.StateChange.Refusal;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.simulation.machine.NodeProcess;
-import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +42,7 @@ final class Operator {
     Operator(World world) {
         this.world = world;
         this.random = world.random().fork();
-        SimulatedProcess process = world.time().process();
-        SimulatedClock clock = new SimulatedClock(world.time(), random.nextInt(1_000_000), 0);
-        this.endpoint = new NodeProcess(world.network().addHost("operator"), process, clock, clock.measuring(process));
+        this.endpoint = world.outsider("operator", random);
     }
 
     /** What is still to be done, in words. */

@@ -56,37 +56,38 @@ public record RunProfile(
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
 
+    /** The order in which the properties are drawn is part of a seed's meaning. */
     static RunProfile draw(RandomSource random, RunOptions options) {
         int nodes = options.nodes().orElse(3 + random.nextInt(5));
-        RunProfile drawn = new RunProfile(
-                nodes,
-                1 << random.nextInt(4),
-                replicas(random, nodes),
-                1 + random.nextInt(random.nextInt(2) == 0 ? 3 : 20),
-                1 + random.nextInt(6),
-                between(random, 5, 200) * MILLI,
-                between(random, 5, 40) * SECOND,
-                random.nextInt(3) > 0,
-                weather(random),
-                faults(random, options),
-                random.nextInt(2) == 0 ? 0 : random.nextInt(500),
-                new SimulatedDisk.DiskProfile(
-                        between(random, 1, 50) * MILLI / 10, between(random, 1, 20) * MILLI / 10, random.nextInt(60)),
-                storage(random, options),
-                replication(random),
-                MemberChanges.draw(random, nodes, options),
-                random.nextInt(3) == 0 ? 0 : 20 + random.nextInt(60),
-                LayoutChanges.NONE);
+        int partitions = 1 << random.nextInt(4);
+        int replicas = replicas(random, nodes);
+        int keys = 1 + random.nextInt(random.nextInt(2) == 0 ? 3 : 20);
+        int clients = 1 + random.nextInt(6);
+        long thinkNanos = between(random, 5, 200) * MILLI;
+        long faultNanos = between(random, 5, 40) * SECOND;
+        boolean calmStart = random.nextInt(3) > 0;
+        NetworkProfile weather = weather(random);
+        Map<Fault, Long> faults = faults(random, options);
+        int maxDriftPpm = sometimes(random, 500);
+        SimulatedDisk.DiskProfile disk = new SimulatedDisk.DiskProfile(
+                between(random, 1, 50) * MILLI / 10, between(random, 1, 20) * MILLI / 10, random.nextInt(60));
+        StorageSettings storage = storage(random, options);
+        ReplicationSettings replication = replication(random);
+        MemberChanges members = MemberChanges.draw(random, nodes, options);
+        int typedRequests = random.nextInt(3) == 0 ? 0 : 20 + random.nextInt(60);
+        LayoutChanges layout = LayoutChanges.NONE;
         if (nodes == 1 || (options.nodes().isEmpty() && random.nextInt(16) == 0)) {
-            return drawn.alone();
+            // A cluster of one, of which nobody else has what it loses.
+            nodes = 1;
+            replicas = 1;
+            faults.keySet().removeIf(Fault::losesData);
+            members = new MemberChanges(0, false, Map.of());
+        } else {
+            nodes += options.nodes().isEmpty() && random.nextInt(10) == 0 ? 3 : 0;
+            layout = LayoutChanges.draw(random, replicas);
         }
-        boolean isLarge = options.nodes().isEmpty() && random.nextInt(10) == 0;
-        return drawn.with(isLarge ? nodes + 3 : nodes, LayoutChanges.draw(random, drawn.replicas));
-    }
-
-    private RunProfile with(int founders, LayoutChanges changes) {
         return new RunProfile(
-                founders,
+                nodes,
                 partitions,
                 replicas,
                 keys,
@@ -102,35 +103,7 @@ public record RunProfile(
                 replication,
                 members,
                 typedRequests,
-                changes);
-    }
-
-    /** The same for a cluster of one, of which nobody else has what it loses. */
-    private RunProfile alone() {
-        Map<Fault, Long> survived = new EnumMap<>(Fault.class);
-        faults.forEach((fault, eachNanos) -> {
-            if (!fault.losesData()) {
-                survived.put(fault, eachNanos);
-            }
-        });
-        return new RunProfile(
-                1,
-                partitions,
-                1,
-                keys,
-                clients,
-                thinkNanos,
-                faultNanos,
-                calmStart,
-                weather,
-                survived,
-                maxDriftPpm,
-                disk,
-                storage,
-                replication,
-                new MemberChanges(0, false, Map.of()),
-                typedRequests,
-                LayoutChanges.NONE);
+                layout);
     }
 
     /** How many replicas may lose what they have, or go with it, before the others have it. */
@@ -182,7 +155,6 @@ public record RunProfile(
 
     private static StorageSettings storage(RandomSource random, RunOptions options) {
         boolean periodic = options.dataLoss() && random.nextInt(3) == 0;
-        // The order in which they are drawn is part of a seed's meaning.
         int shards = 1 + random.nextInt(3);
         KeyLimits limits = KeyLimits.DEFAULT.withSiblings(random.nextInt(4) == 0 ? 5 : 100);
         long logRetention = random.nextInt(2) == 0 ? between(random, 1, 50) : 16_384;

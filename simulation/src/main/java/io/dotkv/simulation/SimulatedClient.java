@@ -5,23 +5,24 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.kernel.simulated.Host;
-import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Replication;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.TraceText;
+import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.machine.NodeProcess;
-import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.storage.api.Mutation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * A client that puts, gets, deletes and scans, with and without contexts, changes data types, at all levels, one
@@ -51,10 +52,7 @@ final class SimulatedClient {
         this.world = world;
         this.random = world.random().fork();
         this.typed = new TypedClient(this);
-        Host host = world.network().addHost(name);
-        SimulatedProcess process = world.time().process();
-        SimulatedClock clock = new SimulatedClock(world.time(), random.nextInt(1_000_000), 0);
-        this.endpoint = new NodeProcess(host, process, clock, clock.measuring(process));
+        this.endpoint = world.outsider(name, random);
     }
 
     String name() {
@@ -158,17 +156,17 @@ final class SimulatedClient {
         return level.required(Math.min(world.shape().replicas(), world.shape().nodes()));
     }
 
-    String anyNode() {
-        return world.nodes().get(random.nextInt(world.nodes().size())).host().address();
-    }
-
     long timeoutNanos() {
         return (100 + random.nextInt(random.nextInt(3) == 0 ? 300 : 3_000)) * World.MILLI;
     }
 
-    /** How long a client waits for an answer to a request with this time. */
-    static long patienceNanos(long timeoutNanos) {
-        return timeoutNanos + timeoutNanos / 4;
+    /** Calls any node, which is given the deadline by its own clock. The answer is awaited a little longer. */
+    <T> CompletionStage<T> call(
+            String what, long timeoutNanos, BiFunction<Replication, Long, CompletionStage<T>> request) {
+        NodeNetwork.Handler<T> handler =
+                there -> request.apply(there.replication(), there.clock().monotonicNanos() + timeoutNanos);
+        String address = world.anyNode(random).host().address();
+        return world.network().call(endpoint, address, what, timeoutNanos + timeoutNanos / 4, false, handler);
     }
 
     /** A write was acknowledged. */
@@ -191,40 +189,18 @@ final class SimulatedClient {
         boolean monotonic = reads % 4 == 1;
         Optional<Session> session = reads % 3 == 0 ? Optional.ofNullable(sessions.get(key)) : Optional.empty();
         long beganNanos = world.time().monotonicNanos();
-        long timeoutNanos = timeoutNanos();
-        world.network()
-                .call(
-                        endpoint,
-                        anyNode(),
-                        "get " + TraceText.of(key) + " at " + level + (monotonic ? " monotonic" : "")
-                                + (session.isPresent() ? " with a context" : ""),
-                        patienceNanos(timeoutNanos),
-                        false,
-                        there -> there.replication()
-                                .read(new Operation.Read(
-                                        key,
-                                        level,
-                                        session.map(Session::context),
-                                        monotonic,
-                                        there.clock().monotonicNanos() + timeoutNanos)))
+        String what = "get " + TraceText.of(key) + " at " + level + (monotonic ? " monotonic" : "")
+                + (session.isPresent() ? " with a context" : "");
+        Optional<ContextToken> context = session.map(Session::context);
+        call(
+                        what,
+                        timeoutNanos(),
+                        (node, deadlineNanos) ->
+                                node.read(new Operation.Read(key, level, context, monotonic, deadlineNanos)))
                 .whenComplete((result, failure) -> {
-                    if (result
-                            instanceof
-                            Result.Done<PlainValues>(
-                                    PlainValues(
-                                            List<Leaf> values,
-                                            var types,
-                                            ContextToken context,
-                                            var by,
-                                            var left))) {
-                        saw(
-                                key,
-                                level,
-                                beganNanos,
-                                session.map(Session::seen).orElse(List.of()),
-                                monotonic,
-                                values,
-                                context);
+                    if (result instanceof Result.Done<PlainValues>(PlainValues plain)) {
+                        List<Dot> seen = session.map(Session::seen).orElse(List.of());
+                        saw(key, level, beganNanos, seen, monotonic, plain.values(), plain.context());
                     } else {
                         world.trace().event(name, "get " + TraceText.of(key) + " fails");
                     }
@@ -253,20 +229,11 @@ final class SimulatedClient {
         long beganNanos = world.time().monotonicNanos();
         long timeoutNanos = timeoutNanos();
         int size = 1 + random.nextInt(30);
-        world.network()
-                .call(
-                        endpoint,
-                        anyNode(),
+        call(
                         "scan at " + level,
-                        patienceNanos(timeoutNanos),
-                        false,
-                        there -> there.replication()
-                                .scan(new Operation.Scan(
-                                        Bytes.EMPTY,
-                                        Optional.empty(),
-                                        size,
-                                        level,
-                                        there.clock().monotonicNanos() + timeoutNanos)))
+                        timeoutNanos,
+                        (node, deadlineNanos) -> node.scan(
+                                new Operation.Scan(Bytes.EMPTY, Optional.empty(), size, level, deadlineNanos)))
                 .whenComplete((result, failure) -> {
                     if (result instanceof Result.Done<ScanPage>(ScanPage scanned)) {
                         scanned(scanned, level, beganNanos);
@@ -280,17 +247,11 @@ final class SimulatedClient {
         scanned.entries().forEach(entry -> entries.put(entry.key(), entry));
         entries.forEach((key, entry) -> saw(key, level, beganNanos, List.of(), false, entry.values(), entry.context()));
         if (scanned.next().isEmpty()) {
+            long nowNanos = world.time().monotonicNanos();
             for (Key key : world.history().keys()) {
                 if (!entries.containsKey(key)) {
                     world.read(new ClientRead(
-                            name,
-                            key,
-                            required(level),
-                            beganNanos,
-                            world.time().monotonicNanos(),
-                            List.of(),
-                            false,
-                            List.of()));
+                            name, key, required(level), beganNanos, nowNanos, List.of(), false, List.of()));
                 }
             }
         }

@@ -39,24 +39,13 @@ final class SimulatedWrite {
         if (tries > 1) {
             client.world().retries().made(id);
         }
-        long timeoutNanos = client.timeoutNanos();
+
         String what = TraceText.of(key, body) + " at " + level + " as " + id;
-        client.world()
-                .network()
-                .call(
-                        client.endpoint(),
-                        client.anyNode(),
+        client.call(
                         what,
-                        SimulatedClient.patienceNanos(timeoutNanos),
-                        false,
-                        there -> there.replication()
-                                .write(new Operation.Write(
-                                        key,
-                                        body,
-                                        level,
-                                        id,
-                                        there.clock().monotonicNanos() + timeoutNanos,
-                                        isSloppy())))
+                        client.timeoutNanos(),
+                        (node, deadlineNanos) ->
+                                node.write(new Operation.Write(key, body, level, id, deadlineNanos, isSloppy())))
                 .whenComplete(this::ended);
     }
 

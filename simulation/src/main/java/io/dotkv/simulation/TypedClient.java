@@ -80,16 +80,10 @@ final class TypedClient {
     private void read(Key key) {
         long timeoutNanos = client.timeoutNanos();
         Consistency level = client.level();
-        world.network()
-                .call(
-                        client.endpoint(),
-                        client.anyNode(),
+        client.call(
                         "read " + TraceText.of(key) + " at " + level,
-                        SimulatedClient.patienceNanos(timeoutNanos),
-                        false,
-                        there -> there.replication()
-                                .content(new Operation.Read(
-                                        key, level, there.clock().monotonicNanos() + timeoutNanos)))
+                        timeoutNanos,
+                        (node, deadlineNanos) -> node.content(new Operation.Read(key, level, deadlineNanos)))
                 .whenComplete((result, failure) -> {
                     if (result instanceof Result.Done) {
                         client.sawContent();

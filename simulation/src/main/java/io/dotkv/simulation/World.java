@@ -13,6 +13,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.simulation.history.ClientRead;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.DepartedNodes;
@@ -133,6 +134,17 @@ public final class World implements SimulationContext {
 
     List<SimulatedNode> nodes() {
         return nodes;
+    }
+
+    SimulatedNode anyNode(RandomSource chooser) {
+        return nodes.get(chooser.nextInt(nodes.size()));
+    }
+
+    /** A process on a host of its own that is no node, and that no fault strikes. */
+    NodeProcess outsider(String name, RandomSource origin) {
+        SimulatedProcess process = time.process();
+        SimulatedClock clock = new SimulatedClock(time, origin.nextInt(1_000_000), 0);
+        return new NodeProcess(network.addHost(name), process, clock, clock.measuring(process));
     }
 
     /** Those that form the cluster. */

@@ -52,14 +52,14 @@ public final class PendingConvergence {
                 PATIENCE_NANOS,
                 asked,
                 scheduler,
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(Set.of())), taker),
+                GatheredAnswers.calling(new Requests.Clocks(Set.of())),
                 clocks::complete);
         CompletableFuture<Map<ReplicaClient, Outcome<StorageDescription>>> described = new CompletableFuture<>();
         GatheredAnswers.askWithin(
                 PATIENCE_NANOS,
                 unreachable.isEmpty() ? List.of() : asked,
                 scheduler,
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Describe()), taker),
+                GatheredAnswers.calling(new Requests.Describe()),
                 described::complete);
         return clocks.thenCombine(described, (told, descriptions) -> {
             GatheredAnswers.done(told).forEach(round::told);

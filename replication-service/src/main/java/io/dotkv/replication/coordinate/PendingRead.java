@@ -110,20 +110,12 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
             return true;
         }
         // A replica that is asked again answers with a row in place of the former.
-        long bytes = Math.max(0, bytesOf(row) - heldOf[replica]);
+        long bytes = Math.max(0, Leaf.sizeBytes(row.leaves()) - heldOf[replica]);
         if (!hold(bytes)) {
             return false;
         }
         heldOf[replica] += bytes;
         return true;
-    }
-
-    private static long bytesOf(Row row) {
-        long bytes = 0;
-        for (Leaf leaf : row.leaves()) {
-            bytes += leaf.path().length() + leaf.payload().length();
-        }
-        return bytes;
     }
 
     @Override

@@ -215,11 +215,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
 
     /** Of an entry with content: at most so many bytes. */
     private static long sizeOf(KeyedRow keyed) {
-        long bytes = 512L + keyed.key().bytes().length();
-        for (Leaf leaf : keyed.row().leaves()) {
-            bytes += 64L + leaf.path().length() + leaf.payload().length();
-        }
-        return bytes;
+        List<Leaf> leaves = keyed.row().leaves();
+        return 512L + keyed.key().bytes().length() + 64L * leaves.size() + Leaf.sizeBytes(leaves);
     }
 
     private static long bytesOf(Entry entry) {

@@ -230,7 +230,7 @@ final class ScanCoordination {
                 found.add(new KeyedRow(key, row));
             }
             keys++;
-            bytes += bytesOf(key, row);
+            bytes += key.bytes().length() + Leaf.sizeBytes(row.leaves());
             after = key.bytes();
         }
         if (found.isEmpty() && end != null && round < MAX_ROUNDS) {
@@ -238,14 +238,6 @@ final class ScanCoordination {
         }
         finished = true;
         return List.of(new ScanEffect.Answer(found, Optional.ofNullable(end)));
-    }
-
-    private static long bytesOf(Key key, Row row) {
-        long bytes = key.bytes().length();
-        for (Leaf leaf : row.leaves()) {
-            bytes += leaf.path().length() + leaf.payload().length();
-        }
-        return bytes;
     }
 
     private List<ScanEffect> fail(Failure failure) {

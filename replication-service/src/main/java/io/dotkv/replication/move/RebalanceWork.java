@@ -201,11 +201,11 @@ public final class RebalanceWork {
         isBusy = true;
         List<ReplicaClient> storages =
                 known.all().stream().filter(ReplicaClient::isReachable).toList();
-        GatheredAnswers.<StorageUse>askWithin(
+        GatheredAnswers.askWithin(
                 PATIENCE_NANOS,
                 storages,
                 surroundings.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Usage()), taker),
+                GatheredAnswers.calling(new Requests.Usage()),
                 answers -> surroundings.scheduler().execute(() -> begin(known.agreement(), targets, answers)));
     }
 
@@ -249,11 +249,11 @@ public final class RebalanceWork {
                 .filter(ReplicaClient::isReachable)
                 .toList();
         isBusy = true;
-        GatheredAnswers.<List<PartitionClock>>askWithin(
+        GatheredAnswers.askWithin(
                 PATIENCE_NANOS,
                 replicas,
                 surroundings.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(asked)), taker),
+                GatheredAnswers.calling(new Requests.Clocks(asked)),
                 answers -> surroundings.scheduler().execute(() -> answered(current, known, asked, answers)));
     }
 

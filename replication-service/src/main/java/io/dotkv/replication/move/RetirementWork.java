@@ -81,10 +81,10 @@ public final class RetirementWork {
         isAsking = true;
         askedNanos = nowNanos;
         Set<PartitionId> partitions = target.get().replicas().keySet();
-        GatheredAnswers.<List<PartitionClock>>ask(
+        GatheredAnswers.ask(
                 replicas,
                 surroundings.scheduler(),
-                (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(partitions)), taker),
+                GatheredAnswers.calling(new Requests.Clocks(partitions)),
                 answers -> {
                     // Not the answers of a round that was given up.
                     if (isAsking && askedNanos == nowNanos) {

@@ -3,6 +3,7 @@ package io.dotkv.replication.route;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.StorageCall;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ public final class GatheredAnswers<T> {
     /** Asks one replica; the answer may come on any thread. */
     public interface Question<T> {
         void ask(ReplicaClient replica, Consumer<Outcome<T>> taker);
+    }
+
+    /** The question that is one call of the storage, and is not counted among the calls of requests. */
+    public static <T> Question<T> calling(StorageCall<T> call) {
+        return (replica, taker) -> ReplicaClient.onEnd(replica.storage().call(call), taker);
     }
 
     /** Asks replicas, and hands all answers over on a scheduler; at once when there is no replica. */

@@ -20,14 +20,6 @@ public record Quorum(long group, int required, long other, int otherRequired) {
         }
     }
 
-    /** So many of the first replicas. */
-    public static Quorum of(int replicas, int required) {
-        if (replicas < 1 || replicas > MAX_REPLICAS) {
-            throw new IllegalArgumentException("cannot count " + required + " of " + replicas + " replicas");
-        }
-        return new Quorum((1L << replicas) - 1, required, 0, 0);
-    }
-
     /** Whether these replicas are enough. */
     public boolean isReachedBy(long replicas) {
         return Long.bitCount(replicas & group) >= required && Long.bitCount(replicas & other) >= otherRequired;

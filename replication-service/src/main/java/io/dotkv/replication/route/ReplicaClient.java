@@ -12,6 +12,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.concurrent.CompletionStage;
@@ -168,18 +169,14 @@ public final class ReplicaClient {
     }
 
     public void read(Requests.Read request, Consumer<Outcome<Row>> taker) {
-        if (enter(0)) {
-            finish(TracedCalls.call("read", node, () -> storage.call(request)), 0, taker);
-        } else {
-            taker.accept(full());
-        }
+        send("read", request, 0, taker);
     }
 
     public void apply(Requests.Apply request, Consumer<Outcome<Long>> taker) {
         long size = bytesOf(request.delta());
         if (enter(size)) {
             appliesBegun.incrementAndGet();
-            finish(TracedCalls.call("apply", node, () -> storage.call(request)), size, outcome -> {
+            finish("apply", request, size, outcome -> {
                 appliesEnded.incrementAndGet();
                 taker.accept(outcome);
             });
@@ -189,31 +186,18 @@ public final class ReplicaClient {
     }
 
     public void paxos(PaxosCall call, Consumer<Outcome<PaxosReply>> taker) {
-        long size = call.sizeBytes();
-        if (enter(size)) {
-            finish(
-                    TracedCalls.call(TracedCalls.nameOf(call), node, () -> storage.call(new Requests.Paxos(call))),
-                    size,
-                    taker);
-        } else {
-            taker.accept(full());
-        }
+        send(TracedCalls.nameOf(call), new Requests.Paxos(call), call.sizeBytes(), taker);
     }
 
     /** Has it keep a write for a replica on another node. */
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
-        long size = bytesOf(request.delta());
-        if (enter(size)) {
-            finish(TracedCalls.call("keep hint", node, () -> storage.call(request)), size, outcome -> {
-                if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)
-                        && refusal.reason() == Refusal.Reason.NOT_A_FALLBACK) {
-                    closedRegistration = Math.max(closedRegistration, request.registration());
-                }
-                taker.accept(outcome);
-            });
-        } else {
-            taker.accept(full());
-        }
+        send("keep hint", request, bytesOf(request.delta()), outcome -> {
+            if (outcome instanceof Outcome.Refused<Long>(Refusal refusal)
+                    && refusal.reason() == Refusal.Reason.NOT_A_FALLBACK) {
+                closedRegistration = Math.max(closedRegistration, request.registration());
+            }
+            taker.accept(outcome);
+        });
     }
 
     /** How many deltas were sent so far. */
@@ -250,9 +234,18 @@ public final class ReplicaClient {
                 (outcome, error) -> taker.accept(error == null ? outcome : Outcome.unknown("failed: " + error)));
     }
 
-    private <T> void finish(CompletionStage<Outcome<T>> stage, long size, Consumer<Outcome<T>> taker) {
-        onEnd(stage, outcome -> {
-            leave(size);
+    private <T> void send(String name, StorageCall<T> call, long size, Consumer<Outcome<T>> taker) {
+        if (enter(size)) {
+            finish(name, call, size, taker);
+        } else {
+            taker.accept(full());
+        }
+    }
+
+    private <T> void finish(String name, StorageCall<T> call, long size, Consumer<Outcome<T>> taker) {
+        onEnd(TracedCalls.call(name, node, () -> storage.call(call)), outcome -> {
+            bytes.release(size);
+            calls.decrementAndGet();
             taker.accept(outcome);
         });
     }
@@ -265,11 +258,6 @@ public final class ReplicaClient {
         return true;
     }
 
-    private void leave(long size) {
-        bytes.release(size);
-        calls.decrementAndGet();
-    }
-
     private <T> Outcome<T> full() {
         return Outcome.refused(new Refusal(
                 Refusal.Reason.OVERLOADED,
@@ -278,10 +266,6 @@ public final class ReplicaClient {
     }
 
     private static long bytesOf(Delta delta) {
-        long size = 512;
-        for (Leaf leaf : delta.leaves()) {
-            size += leaf.path().length() + leaf.payload().length();
-        }
-        return size;
+        return 512 + Leaf.sizeBytes(delta.leaves());
     }
 }

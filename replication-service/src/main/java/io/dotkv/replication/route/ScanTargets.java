@@ -17,10 +17,6 @@ import java.util.stream.Stream;
  * @param layout which of them holds what
  */
 public record ScanTargets(List<NodeId> nodes, List<NodeId> counting, Layout layout) {
-    /** All nodes count. */
-    public ScanTargets(List<NodeId> nodes, Layout layout) {
-        this(nodes, nodes, layout);
-    }
 
     public Partitioning partitioning() {
         return new Partitioning(layout.partitions());

@@ -64,8 +64,7 @@ final class PartitionScrub {
         GatheredAnswers.ask(
                 replicas,
                 run.scheduler(),
-                (replica, taker) ->
-                        ReplicaClient.onEnd(replica.storage().call(new Requests.Clocks(Set.of(partition))), taker),
+                GatheredAnswers.calling(new Requests.Clocks(Set.of(partition))),
                 this::begin);
     }
 
@@ -215,22 +214,18 @@ final class PartitionScrub {
                 rowsPerRange,
                 liveAtMillis,
                 run.deadlineNanos(CALL_NANOS));
-        GatheredAnswers.<Digests>ask(
-                asked,
-                run.scheduler(),
-                (replica, answered) -> ReplicaClient.onEnd(replica.storage().call(request), answered),
-                answers -> {
-                    Map<ReplicaClient, Digests> digests = new LinkedHashMap<>();
-                    answers.forEach((replica, outcome) -> {
-                        if (outcome instanceof Outcome.Done<Digests>(Digests done)
-                                && done.clock().containsAll(common)) {
-                            digests.put(replica, done);
-                        } else {
-                            leaveOut(replica, outcome);
-                        }
-                    });
-                    taker.accept(digests);
-                });
+        GatheredAnswers.ask(asked, run.scheduler(), GatheredAnswers.calling(request), answers -> {
+            Map<ReplicaClient, Digests> digests = new LinkedHashMap<>();
+            answers.forEach((replica, outcome) -> {
+                if (outcome instanceof Outcome.Done<Digests>(Digests done)
+                        && done.clock().containsAll(common)) {
+                    digests.put(replica, done);
+                } else {
+                    leaveOut(replica, outcome);
+                }
+            });
+            taker.accept(digests);
+        });
     }
 
     private void leaveOut(ReplicaClient replica, Outcome<Digests> outcome) {

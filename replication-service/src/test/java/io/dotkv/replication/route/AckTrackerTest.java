@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class AckTrackerTest {
     @Test
     void itIsImpossibleFromTheBeginningWhenMoreAreRequiredThanThereAre() {
-        assertThat(new AckTracker(Quorum.of(1, 2)).state()).isEqualTo(State.IMPOSSIBLE);
+        assertThat(new AckTracker(new Quorum(1, 2, 0, 0)).state()).isEqualTo(State.IMPOSSIBLE);
     }
 
     @Test
@@ -20,7 +20,7 @@ class AckTrackerTest {
         Seeds.run(2000, random -> {
             int replicas = 1 + random.nextInt(7);
             int required = 1 + random.nextInt(replicas);
-            AckTracker tracker = new AckTracker(Quorum.of(replicas, required));
+            AckTracker tracker = new AckTracker(new Quorum(Candidates.all(replicas), required, 0, 0));
             Set<Integer> done = new HashSet<>();
             Set<Integer> failed = new HashSet<>();
             State before = State.PENDING;
@@ -72,6 +72,6 @@ class AckTrackerTest {
         assertThat(tracker.state()).isEqualTo(State.SATISFIED);
         assertThat(new AckTracker(new Quorum(0, 1, 0, 0)).state()).isEqualTo(State.IMPOSSIBLE);
         assertThatIllegalArgumentException().isThrownBy(() -> tracker.done(64));
-        assertThatIllegalArgumentException().isThrownBy(() -> new AckTracker(Quorum.of(64, 1)));
+        assertThatIllegalArgumentException().isThrownBy(() -> new AckTracker(new Quorum(~0L, 1, 0, 0)));
     }
 }

@@ -40,7 +40,7 @@ final class MountedDisk {
         return new IdentityStore() {
             @Override
             public Optional<Identity> load() {
-                return disk.identity();
+                return disk.identity;
             }
 
             @Override
@@ -50,12 +50,15 @@ final class MountedDisk {
 
             @Override
             public boolean isCopy() {
-                return disk.isIdentityCopy();
+                return disk.isIdentityCopy;
             }
 
             @Override
             public void save(Identity identity) {
-                write(() -> disk.identity(identity));
+                write(() -> {
+                    disk.identity = Optional.of(identity);
+                    disk.isIdentityCopy = false;
+                });
             }
         };
     }
@@ -64,12 +67,12 @@ final class MountedDisk {
         return new ClusterStore() {
             @Override
             public Optional<Saved> load(Document document) {
-                return disk.cluster(document);
+                return Optional.ofNullable(disk.cluster.get(document));
             }
 
             @Override
             public void save(Document document, Bytes content) throws IOException {
-                writeFile(() -> disk.cluster(document, content));
+                writeFile(() -> disk.cluster.put(document, new Saved(content, false)));
             }
         };
     }
@@ -78,12 +81,12 @@ final class MountedDisk {
         return new GenerationStore() {
             @Override
             public long last() {
-                return disk.generation();
+                return disk.generation;
             }
 
             @Override
             public void save(long generation) throws IOException {
-                writeFile(() -> disk.generation(generation));
+                writeFile(() -> disk.generation = generation);
             }
         };
     }

@@ -102,7 +102,7 @@ final class NodeLife {
         var _ = seen.watch(changed -> {
             view = changed;
             node.showed(changed);
-            changed.member(node.id()).ifPresent(self -> node.isInstance(self.instance()));
+
             context.viewed(node, changed);
         });
         layers.start();
@@ -152,18 +152,12 @@ final class NodeLife {
     }
 
     private ClusterSettings clusterSettings() {
-        Addresses addresses = new Addresses(
-                Optional.of(node.host().address()),
-                Optional.of(node.host().address()),
-                Optional.of(node.host().address()),
-                Optional.of(node.host().address()));
-        ClusterSettings defaults = ClusterSettings.defaults(
-                node.id(), addresses, context.seeds(), context.profile().nodes());
+        Optional<String> address = Optional.of(node.host().address());
+        Addresses addresses = new Addresses(address, address, address, address);
+        SimulationContext.ClusterProfile profile = context.profile();
+        ClusterSettings defaults = ClusterSettings.defaults(node.id(), addresses, context.seeds(), profile.nodes());
         return defaults.with(defaults.own().with(context.roleOf(node.id())))
-                .with(defaults.forming()
-                        .withLayout(
-                                context.profile().partitions(),
-                                context.profile().replicas()));
+                .with(defaults.forming().withLayout(profile.partitions(), profile.replicas()));
     }
 
     private static byte[] bytes(RandomSource random, int count) {

@@ -2,7 +2,10 @@ package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.simulated.Host;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Storage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ReconnectingLine {
     private static final long FIRST_BACKOFF_NANOS = 50_000_000;
     private static final long LAST_BACKOFF_NANOS = 1_000_000_000;
+    private static final long GRACE_NANOS = 100_000_000;
 
     private final NodeNetwork network;
     private final NodeProcess client;
@@ -73,37 +77,55 @@ final class ReconnectingLine {
         return connection;
     }
 
-    /** How a call goes out, or why it does not. */
-    record Way(
-            @Nullable SimulatedConnection through,
-            long leftNanos,
-            @Nullable Refusal refusal) {
-        SimulatedConnection connection() {
-            if (through == null) {
-                throw new IllegalStateException("a call that is refused has no connection");
-            }
-            return through;
+    /** A call that has arrived at the server, with its deadline by the clock there. */
+    record Call<T>(SimulatedConnection through, long number, long deadlineNanos, Consumer<Outcome<T>> ended) {
+        Storage storage() {
+            return through.server().services().storage();
         }
 
-        /** The deadline of the call by the server's clock. */
-        long deadlineThere() {
-            return connection().server().clock().monotonicNanos() + leftNanos;
+        /** Sends the last answer back. */
+        void end(String what, Outcome<T> outcome) {
+            through.toClient(what, () -> {
+                if (through.end(number)) {
+                    ended.accept(outcome);
+                }
+            });
         }
     }
 
-    /** How a call with this deadline goes out now. The connection may be found broken over it. */
-    Way way(long deadlineNanos) {
+    /**
+     * Sends a call. The connection may be found broken over it.
+     *
+     * @param ended is told once: the answer, why the call did not go out, or that no answer has come
+     * @param arrival runs at the server
+     */
+    <T> void send(String what, long deadlineNanos, Consumer<Outcome<T>> ended, Consumer<Call<T>> arrival) {
         long leftNanos = deadlineNanos - client.clock().monotonicNanos();
-        SimulatedConnection current = connection;
         if (leftNanos < 0) {
-            return new Way(null, 0, new Refusal(Refusal.Reason.EXPIRED, 0, "the deadline had passed before the call"));
+            ended.accept(
+                    Outcome.refused(new Refusal(Refusal.Reason.EXPIRED, 0, "the deadline had passed before the call")));
+            return;
         }
-        if (current != null && network.weather().resets(network.random())) {
-            current.breakOff("it was found broken");
+        if (connection != null && network.weather().resets(network.random())) {
+            connection.breakOff("it was found broken");
             connection = null;
-            current = null;
         }
-        return current == null ? new Way(null, 0, unreachable()) : new Way(current, leftNanos, null);
+        if (connection == null) {
+            ended.accept(Outcome.refused(unreachable()));
+            return;
+        }
+        SimulatedConnection through = connection;
+        long number = through.begin(why -> ended.accept(Outcome.unknown(why)));
+        Runnable giveUp = () -> {
+            if (through.end(number)) {
+                ended.accept(Outcome.unknown("no answer in time"));
+            }
+        };
+        client.scheduler().schedule(giveUp, leftNanos + GRACE_NANOS);
+        through.toServer(
+                what,
+                () -> arrival.accept(
+                        new Call<>(through, number, through.server().clock().monotonicNanos() + leftNanos, ended)));
     }
 
     /** Why a call does not go out while there is no connection. */

@@ -2,7 +2,6 @@ package io.dotkv.simulation.machine;
 
 import io.dotkv.cluster.api.ClusterStore.Document;
 import io.dotkv.cluster.api.ClusterStore.Saved;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.replica.store.StorageRecord;
@@ -22,14 +21,17 @@ public final class SimulatedDisk implements Pace {
     private final RandomSource random;
     private final DiskProfile profile;
     private CrashingEngine engine = new CrashingEngine();
-    private Optional<Identity> identity = Optional.empty();
-    private final Map<Document, Saved> cluster = new EnumMap<>(Document.class);
-    private boolean isIdentityCopy;
-    private long generation;
+
     private int machineBoot = 1;
     private Trouble trouble = Trouble.NONE;
     private long slowNanos;
     private int writesUntilDeath;
+
+    // The small files. A process reads and writes them through its MountedDisk.
+    Optional<Identity> identity = Optional.empty();
+    boolean isIdentityCopy;
+    final Map<Document, Saved> cluster = new EnumMap<>(Document.class);
+    long generation;
 
     /**
      * How it is on a good day.
@@ -133,35 +135,6 @@ public final class SimulatedDisk implements Pace {
 
     CrashingEngine engine() {
         return engine;
-    }
-
-    Optional<Identity> identity() {
-        return identity;
-    }
-
-    boolean isIdentityCopy() {
-        return isIdentityCopy;
-    }
-
-    void identity(Identity changed) {
-        isIdentityCopy = false;
-        identity = Optional.of(changed);
-    }
-
-    Optional<Saved> cluster(Document document) {
-        return Optional.ofNullable(cluster.get(document));
-    }
-
-    void cluster(Document document, Bytes changed) {
-        cluster.put(document, new Saved(changed, false));
-    }
-
-    long generation() {
-        return generation;
-    }
-
-    void generation(long changed) {
-        generation = changed;
     }
 
     /** Carries out a write of a process as the disk's mood is. */

@@ -77,11 +77,6 @@ public final class SimulatedNode {
         return life != null;
     }
 
-    /** Whether it is on its way to a graceful end. */
-    boolean isStopping() {
-        return stopping;
-    }
-
     /**
      * Whether it runs, all its replicas vote, and its boot is agreed on, so that nothing is found out any more about
      * its disk.
@@ -89,34 +84,30 @@ public final class SimulatedNode {
     public boolean isWhole() {
         return life != null
                 && life.hasActor()
-                && storage()
-                                .call(new Requests.Clocks(Set.of()))
-                                .toCompletableFuture()
-                                .getNow(Outcome.unknown("it takes long"))
-                        instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
-                && clocks.stream().allMatch(PartitionClock::voting);
+                && clocks(Set.of())
+                        .filter(all -> all.stream().allMatch(PartitionClock::voting))
+                        .isPresent();
     }
 
     /** The durable state of its replica of a partition, if it runs and has one. */
     public Optional<PartitionClock> clockOf(PartitionId partition) {
-        return life != null
-                        && storage()
-                                        .call(new Requests.Clocks(Set.of(partition)))
-                                        .toCompletableFuture()
-                                        .getNow(Outcome.unknown("it takes long"))
-                                instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
-                ? clocks.stream().findFirst()
-                : Optional.empty();
+        return life == null
+                ? Optional.empty()
+                : clocks(Set.of(partition)).flatMap(one -> one.stream().findFirst());
     }
 
-    /** Its data is of this instance now. */
-    void isInstance(String seen) {
-        instance = seen;
+    /** The clocks of these replicas, or of all if none is named. Empty unless the storage tells them at once. */
+    public Optional<List<PartitionClock>> clocks(Set<PartitionId> partitions) {
+        var answer = storage().call(new Requests.Clocks(partitions)).toCompletableFuture();
+        return answer.getNow(Outcome.unknown("it takes long")) instanceof Outcome.Done<List<PartitionClock>>(var clocks)
+                ? Optional.of(clocks)
+                : Optional.empty();
     }
 
     /** It has shown this view. */
     void showed(ClusterView view) {
         hadNoCluster = view.agreement().isEmpty();
+        view.member(id).ifPresent(self -> instance = self.instance());
     }
 
     /** Whether it runs without knowing its cluster, or was ended before it knew. */
@@ -240,9 +231,7 @@ public final class SimulatedNode {
 
     /** Ends the process at once, as a signal does that cannot be caught. */
     public void kill() {
-        if (life != null) {
-            end("is killed");
-        }
+        end("is killed");
     }
 
     /** Ends the process; it is started again later. */

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The storage of another node, over a {@link ReconnectingLine}. What is known of a call without
@@ -24,7 +25,6 @@ import java.util.function.LongFunction;
  * <p>Deadlines travel as the time that is left, since every machine has a clock of its own.
  */
 final class SimulatedStorage implements Storage {
-    private static final long GRACE_NANOS = 100_000_000;
     private static final long CALL_NANOS = 10_000_000_000L;
 
     private final NodeProcess client;
@@ -122,62 +122,35 @@ final class SimulatedStorage implements Storage {
     private <T> CompletionStage<Outcome<T>> send(
             String what, long deadlineNanos, LongFunction<StorageCall<T>> request) {
         CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
-        ReconnectingLine.Way way = line.way(deadlineNanos);
-        if (way.refusal() != null) {
-            answer.complete(Outcome.refused(way.refusal()));
-            return answer;
-        }
-        SimulatedConnection through = way.connection();
-        long call = through.begin(why -> answer.complete(Outcome.unknown(why)));
-        giveUpAt(through, call, way.leftNanos(), () -> answer.complete(Outcome.unknown("no answer in time")));
-        through.toServer(what, () -> {
-            Storage there = through.server().services().storage();
-            var _ = there.call(request.apply(way.deadlineThere()))
-                    .whenComplete((outcome, failure) -> through.toClient(what + " answered", () -> {
-                        if (through.end(call)) {
-                            answer.complete(failure == null ? outcome : Outcome.unknown("failed: " + failure));
-                        }
-                    }));
+        line.<T>send(what, deadlineNanos, answer::complete, call -> {
+            var _ = call.storage()
+                    .call(request.apply(call.deadlineNanos()))
+                    .whenComplete((outcome, failure) -> call.end(what + " answered", orUnknown(outcome, failure)));
         });
         return answer;
     }
 
-    private void giveUpAt(SimulatedConnection through, long call, long leftNanos, Runnable unanswered) {
-        client.scheduler()
-                .schedule(
-                        () -> {
-                            if (through.end(call)) {
-                                unanswered.run();
-                            }
-                        },
-                        leftNanos + GRACE_NANOS);
+    private static <T> Outcome<T> orUnknown(Outcome<T> outcome, @Nullable Throwable failure) {
+        return failure == null ? outcome : Outcome.unknown("failed: " + failure);
     }
 
     @Override
     public void mutate(Requests.Mutate request, MutationListener listener) {
-        ReconnectingLine.Way way = line.way(request.deadlineNanos());
-        if (way.refusal() != null) {
-            listener.ended(Outcome.refused(way.refusal()));
-            return;
-        }
-        SimulatedConnection through = way.connection();
         String what = "mutate " + TraceText.of(request.key());
-        long call = through.begin(why -> listener.ended(Outcome.unknown(why)));
-        giveUpAt(through, call, way.leftNanos(), () -> listener.ended(Outcome.unknown("no answer in time")));
-        through.toServer(what, () -> {
+        line.<Long>send(what, request.deadlineNanos(), listener::ended, call -> {
             Requests.Mutate there = new Requests.Mutate(
-                    request.placement(), request.key(), request.mutation(), request.requestId(), way.deadlineThere());
-            through.server().services().storage().mutate(there, new Answering(through, call, what, listener));
+                    request.placement(), request.key(), request.mutation(), request.requestId(), call.deadlineNanos());
+            call.storage().mutate(there, new Answering(call, what, listener));
         });
     }
 
     /** Carries the news of a mutation back to the client. */
-    private record Answering(SimulatedConnection through, long call, String what, MutationListener listener)
+    private record Answering(ReconnectingLine.Call<Long> call, String what, MutationListener listener)
             implements MutationListener {
         @Override
         public void assigned(StampedWrite assignment) {
-            through.toClient(what + " assigned", () -> {
-                if (through.isWaiting(call)) {
+            call.through().toClient(what + " assigned", () -> {
+                if (call.through().isWaiting(call.number())) {
                     listener.assigned(assignment);
                 }
             });
@@ -185,11 +158,7 @@ final class SimulatedStorage implements Storage {
 
         @Override
         public void ended(Outcome<Long> outcome) {
-            through.toClient(what + " ended", () -> {
-                if (through.end(call)) {
-                    listener.ended(outcome);
-                }
-            });
+            call.end(what + " ended", outcome);
         }
     }
 

@@ -7,7 +7,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.api.strict.TransactionId;
@@ -80,13 +79,12 @@ public final class BurstClients implements CheckedClients {
 
     private void answered(long id, long number) {
         if (numbers.getOrDefault(id, number) != number || numbers.inverse().getOrDefault(number, id) != id) {
-            ports.violated()
-                    .accept(new Violation(
-                            "RetriesCountOnce",
-                            "An increment of a strict key is applied once, however often its id is sent.",
-                            "id " + id + " got " + number + "; before, the id got " + numbers.get(id)
-                                    + " and the number went to id "
-                                    + numbers.inverse().get(number)));
+            ports.violated(
+                    "RetriesCountOnce",
+                    "An increment of a strict key is applied once, however often its id is sent.",
+                    "id " + id + " got " + number + "; before, the id got " + numbers.get(id)
+                            + " and the number went to id "
+                            + numbers.inverse().get(number));
         } else {
             numbers.put(id, number);
         }

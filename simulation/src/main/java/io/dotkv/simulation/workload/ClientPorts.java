@@ -30,8 +30,8 @@ public record ClientPorts(
         return world.time().monotonicNanos();
     }
 
-    SimulatedNode anyNode() {
-        return nodes.get(random.nextInt(nodes.size()));
+    void violated(String invariant, String sentence, String how) {
+        violated.accept(new Violation(invariant, sentence, how));
     }
 
     /** Runs a task after a random pause of up to so many milliseconds. */
@@ -45,7 +45,7 @@ public record ClientPorts(
             long timeoutNanos,
             BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
             Consumer<Optional<T>> taker) {
-        SimulatedNode node = anyNode();
+        SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
         long deadlineNanos = node.clock().monotonicNanos() + timeoutNanos;
         var _ = world.network()
                 .call(

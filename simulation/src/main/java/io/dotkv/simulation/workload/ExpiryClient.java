@@ -9,7 +9,6 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.api.Mutation;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,11 +92,10 @@ public final class ExpiryClient implements CheckedClients {
         boolean mayBeRemoved =
                 ports.nodes().stream().anyMatch(node -> node.clock().highestWallMillis() > put.expiresMillis + 5_000);
         if (isShown ? isExpired : !isExpired && !mayBeRemoved) {
-            ports.violated()
-                    .accept(new Violation(
-                            "ValuesExpireOnTime",
-                            "A value is read until it expires, and never afterwards.",
-                            put + (isShown ? " is shown at " : " is missing at ") + wallMillis));
+            ports.violated(
+                    "ValuesExpireOnTime",
+                    "A value is read until it expires, and never afterwards.",
+                    put + (isShown ? " is shown at " : " is missing at ") + wallMillis);
         }
     }
 

@@ -12,7 +12,6 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.api.Mutation;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,11 +190,10 @@ final class RenewalClient implements CheckedClients {
     }
 
     private void violated(Session session, String what) {
-        ports.violated()
-                .accept(new Violation(
-                        "RenewalsChangeOnlyTheExpiry",
-                        "A value has the expiry of its last renewal. A renewal makes no copy and undoes no delete.",
-                        session.key + ", renewed until " + session.possible() + ", " + what));
+        ports.violated(
+                "RenewalsChangeOnlyTheExpiry",
+                "A value has the expiry of its last renewal. A renewal makes no copy and undoes no delete.",
+                session.key + ", renewed until " + session.possible() + ", " + what);
     }
 
     @Override

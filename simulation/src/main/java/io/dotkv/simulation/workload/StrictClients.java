@@ -8,7 +8,6 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.linearizability.Linearizability;
 import io.dotkv.simulation.linearizability.LinearizabilityResult;
 import io.dotkv.simulation.linearizability.ObservedOperation;
@@ -221,10 +220,6 @@ public final class StrictClients implements CheckedClients {
     }
 
     private void violated(String how) {
-        ports.violated()
-                .accept(new Violation(
-                        "StrictKeysAreLinearizable",
-                        "Strict keys are linearizable, and their versions increase.",
-                        how));
+        ports.violated("StrictKeysAreLinearizable", "Strict keys are linearizable, and their versions increase.", how);
     }
 }

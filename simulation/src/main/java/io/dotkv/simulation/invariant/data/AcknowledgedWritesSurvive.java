@@ -13,12 +13,7 @@ import io.dotkv.simulation.invariant.Invariant;
  * At the end, every replica shows each write that was acknowledged as durable on W replicas, or a write that covered
  * it, even if W - 1 of them lost data.
  */
-public final class AcknowledgedWritesSurvive implements Invariant {
-    private final History history;
-
-    public AcknowledgedWritesSurvive(History history) {
-        this.history = history;
-    }
+public record AcknowledgedWritesSurvive(History history) implements Invariant {
 
     @Override
     public String sentence() {

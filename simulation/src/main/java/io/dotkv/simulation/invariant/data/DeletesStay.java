@@ -12,12 +12,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** At the end, no replica shows what an acknowledged delete covered. */
-public final class DeletesStay implements Invariant {
-    private final History history;
-
-    public DeletesStay(History history) {
-        this.history = history;
-    }
+public record DeletesStay(History history) implements Invariant {
 
     @Override
     public String sentence() {

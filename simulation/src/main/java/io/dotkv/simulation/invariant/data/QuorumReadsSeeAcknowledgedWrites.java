@@ -14,14 +14,7 @@ import java.util.Optional;
  * With R + W &gt; N, a read returns every write that was acknowledged before it began, or something that replaced it,
  * and nothing that it replaced.
  */
-public final class QuorumReadsSeeAcknowledgedWrites implements Invariant {
-    private final History history;
-    private final int replicas;
-
-    public QuorumReadsSeeAcknowledgedWrites(History history, int replicas) {
-        this.history = history;
-        this.replicas = replicas;
-    }
+public record QuorumReadsSeeAcknowledgedWrites(History history, int replicas) implements Invariant {
 
     @Override
     public String sentence() {

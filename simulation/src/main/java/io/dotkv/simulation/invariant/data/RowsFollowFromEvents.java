@@ -18,12 +18,7 @@ import java.util.List;
  * <p>An event that was lost with all who had it is discarded when its actor is retired. It shows nowhere; what it
  * replaced may have been seen to be gone before, and is gone for good then.
  */
-public final class RowsFollowFromEvents implements Invariant {
-    private final History history;
-
-    public RowsFollowFromEvents(History history) {
-        this.history = history;
-    }
+public record RowsFollowFromEvents(History history) implements Invariant {
 
     @Override
     public String sentence() {

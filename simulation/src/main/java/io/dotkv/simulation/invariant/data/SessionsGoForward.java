@@ -9,12 +9,7 @@ import io.dotkv.simulation.invariant.Invariant;
  * A read with the context of an earlier answer shows what that answer showed or wrote, or something that replaced it,
  * and nothing that it replaced, at any level and through any node.
  */
-public final class SessionsGoForward implements Invariant {
-    private final History history;
-
-    public SessionsGoForward(History history) {
-        this.history = history;
-    }
+public record SessionsGoForward(History history) implements Invariant {
 
     @Override
     public String sentence() {

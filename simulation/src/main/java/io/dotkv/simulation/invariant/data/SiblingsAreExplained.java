@@ -7,12 +7,7 @@ import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.invariant.Invariant;
 
 /** No value in an answer is covered by another value in it. */
-public final class SiblingsAreExplained implements Invariant {
-    private final History history;
-
-    public SiblingsAreExplained(History history) {
-        this.history = history;
-    }
+public record SiblingsAreExplained(History history) implements Invariant {
 
     @Override
     public String sentence() {
