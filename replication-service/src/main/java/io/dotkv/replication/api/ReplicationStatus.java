@@ -14,7 +14,6 @@ import java.util.OptionalLong;
  * @param writesUnconfirmed how often a replica did not confirm a write that was assigned, and has to catch up
  * @param repairs how often a read sent a replica what it lacked
  * @param repairsDropped how often it did not because too many repairs were under way
- * @param shed requests that were not taken because of a limit
  * @param care what was done about damage
  * @param peers what was pulled from each peer
  */
@@ -22,15 +21,9 @@ public record ReplicationStatus(
         boolean ready,
         boolean assigned,
         int inFlight,
-        long writesApplied,
-        long writesNotApplied,
-        long writesUnknown,
         long writesUnconfirmed,
-        long reads,
-        long readsFailed,
         long repairs,
         long repairsDropped,
-        long shed,
         Care care,
         List<PeerStatus> peers) {
     public ReplicationStatus {
@@ -53,8 +46,7 @@ public record ReplicationStatus(
      * What was pulled from a peer.
      *
      * @param lastPulledNanos monotonic time of the end of the last pull that succeeded; empty when none has yet
-     * @param eventsLastPulled how many missing events the last pull brought: 0 when this node had all that the peer had
-     * @param eventsPulled how many all pulls brought
+     * @param eventsPulled how many missing events all pulls brought
      * @param trouble why the last pull failed, in words; empty when it did not
      * @param troubleSinceNanos monotonic time at which the trouble began
      * @param failures how many pulls failed
@@ -62,7 +54,6 @@ public record ReplicationStatus(
     public record PeerStatus(
             NodeId node,
             OptionalLong lastPulledNanos,
-            long eventsLastPulled,
             long eventsPulled,
             String trouble,
             long troubleSinceNanos,

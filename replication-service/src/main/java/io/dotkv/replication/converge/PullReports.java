@@ -41,7 +41,6 @@ final class PullReports {
             put(new PeerStatus(
                     node,
                     before.lastPulledNanos(),
-                    before.eventsLastPulled(),
                     before.eventsPulled(),
                     why,
                     troubleSince(before, nowNanos),
@@ -50,7 +49,7 @@ final class PullReports {
     }
 
     private PeerStatus statusOf(NodeId node) {
-        return peers.getOrDefault(node, new PeerStatus(node, OptionalLong.empty(), 0, 0, "", 0, 0));
+        return peers.getOrDefault(node, new PeerStatus(node, OptionalLong.empty(), 0, "", 0, 0));
     }
 
     private static long troubleSince(PeerStatus before, long nowNanos) {
@@ -91,7 +90,6 @@ final class PullReports {
         put(new PeerStatus(
                 node,
                 isComplete ? OptionalLong.of(nowNanos) : before.lastPulledNanos(),
-                ended.events(),
                 before.eventsPulled() + ended.events(),
                 failed ? ended.trouble() : isComplete ? "" : before.trouble(),
                 troubleSince(before, nowNanos),

@@ -2,6 +2,7 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Topology;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -70,7 +71,7 @@ public final class HeldRequest<T> extends Timers.Alarm {
                 || port.admission().isClosed()) {
             waiting.end();
             try (var _ = parent.enter()) {
-                begin();
+                relay(begin.apply(newest()), result);
             }
         } else {
             port.timers().set(this, nowNanos + LOOK_NANOS);
@@ -82,8 +83,8 @@ public final class HeldRequest<T> extends Timers.Alarm {
         return newest == null ? topology : newest;
     }
 
-    private void begin() {
-        CompletableFuture<T> begun = begin.apply(newest()).toCompletableFuture();
+    /** Ends the result as the request that has begun, and cancels that with the result. */
+    static <T> void relay(CompletionStage<T> begun, CompletableFuture<T> result) {
         var _ = begun.whenComplete((answer, failure) -> {
             if (failure == null) {
                 result.complete(answer);
@@ -91,10 +92,6 @@ public final class HeldRequest<T> extends Timers.Alarm {
                 result.completeExceptionally(failure);
             }
         });
-        var _ = result.whenComplete((answer, failure) -> {
-            if (result.isCancelled()) {
-                begun.cancel(false);
-            }
-        });
+        var _ = Result.cancelling(begun, result);
     }
 }

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Begins a request anew that failed because replicas know a newer layout than this node, as soon as this node knows it,
@@ -28,12 +27,13 @@ final class LayoutRetry<T> extends Timers.Alarm {
     /**
      * What to do when there is no newer layout in time.
      *
-     * @param answer gives the failure
+     * @param answer the failure
      * @param sizeBytes the bytes with which the request was admitted
      */
-    record Otherwise<T>(Supplier<T> answer, long sizeBytes, long deadlineNanos) {}
+    record Otherwise<T>(T answer, long sizeBytes, long deadlineNanos) {}
 
-    private LayoutRetry(
+    /** @param begin begins the request, which leaves the admission when it is answered */
+    LayoutRetry(
             Topology outdated,
             Function<Topology, CompletionStage<T>> begin,
             Otherwise<T> otherwise,
@@ -46,20 +46,6 @@ final class LayoutRetry<T> extends Timers.Alarm {
         this.result = result;
     }
 
-    /**
-     * Answers a request that has failed: later, when there may be a newer layout.
-     *
-     * @param begin begins the request, which leaves the admission when it is answered
-     */
-    static <T> void reply(
-            Topology topology,
-            Function<Topology, CompletionStage<T>> begin,
-            Otherwise<T> otherwise,
-            RequestPorts port,
-            CompletableFuture<T> result) {
-        new LayoutRetry<>(topology, begin, otherwise, port, result).ring();
-    }
-
     @Override
     protected void ring() {
         long nowNanos = port.clock().monotonicNanos();
@@ -70,32 +56,16 @@ final class LayoutRetry<T> extends Timers.Alarm {
         if (isOver) {
             waiting.end();
             port.admission().leave(otherwise.sizeBytes);
-            result.complete(otherwise.answer.get());
+            result.complete(otherwise.answer);
             port.admission().done();
         } else if (isNewer) {
             waiting.end();
             try (var _ = parent.enter()) {
-                begin(newest);
+                HeldRequest.relay(begin.apply(newest), result);
             }
         } else {
             port.timers().set(this, nowNanos + lookNanos);
             lookNanos = Math.min(2 * lookNanos, LONGEST_LOOK_NANOS);
         }
-    }
-
-    private void begin(Topology newest) {
-        CompletableFuture<T> begun = begin.apply(newest).toCompletableFuture();
-        var _ = begun.whenComplete((answer, failure) -> {
-            if (failure == null) {
-                result.complete(answer);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-        var _ = result.whenComplete((answer, failure) -> {
-            if (result.isCancelled()) {
-                begun.cancel(false);
-            }
-        });
     }
 }

@@ -131,7 +131,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
                 replyFailed(
                         result,
                         topology,
-                        new LayoutRetry.Otherwise<>(() -> new Result.NotApplied<>(failure), 0, deadlineNanos),
+                        new LayoutRetry.Otherwise<>(new Result.NotApplied<>(failure), 0, deadlineNanos),
                         newer -> new PendingRead(read, session, newer, port).start(Function.identity()));
             case ReadEffect.Settle(int replica, Delta delta) ->
                 replicas[replica].apply(

@@ -150,7 +150,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 replyFailed(
                         result,
                         topology,
-                        new LayoutRetry.Otherwise<>(() -> new Result.NotApplied<>(failure), 0, scan.deadlineNanos()),
+                        new LayoutRetry.Otherwise<>(new Result.NotApplied<>(failure), 0, scan.deadlineNanos()),
                         newer -> new PendingScan(scan, after, newer, port).start());
                 callOff();
             }

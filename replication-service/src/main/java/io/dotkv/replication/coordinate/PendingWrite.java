@@ -235,18 +235,13 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     private void answer(Result<AppliedWrite> answer) {
         if (answer instanceof Result.Done) {
-            reply(result, counted(answer), write.sizeBytes());
+            reply(result, answer, write.sizeBytes());
         } else {
             replyFailed(
                     result,
                     topology,
-                    new LayoutRetry.Otherwise<>(() -> counted(answer), write.sizeBytes(), write.deadlineNanos()),
+                    new LayoutRetry.Otherwise<>(answer, write.sizeBytes(), write.deadlineNanos()),
                     newer -> beginAgain(newer, answer));
         }
-    }
-
-    private Result<AppliedWrite> counted(Result<AppliedWrite> answer) {
-        port.counters().count(answer);
-        return answer;
     }
 }

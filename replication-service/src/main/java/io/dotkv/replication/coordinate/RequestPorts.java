@@ -44,7 +44,7 @@ public record RequestPorts(
         } else if (admission.enter(sizeBytes)) {
             return null;
         }
-        counters.shed.increment();
+
         return admission.isClosed()
                 ? FailureMessages::stopping
                 : subject -> FailureMessages.overloaded(subject, "too many " + kind);

@@ -70,14 +70,14 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
             LayoutRetry.Otherwise<T> otherwise,
             Function<Topology, CompletionStage<T>> begin) {
         if (!topology.isOutdated()) {
-            reply(result, otherwise.answer().get(), otherwise.sizeBytes());
+            reply(result, otherwise.answer(), otherwise.sizeBytes());
             return;
         }
         port.timers().stop(this);
         port.admission().again();
         span.fail(Failure.Reason.LAYOUT_CHANGED.name());
         try (var _ = parent.enter()) {
-            LayoutRetry.reply(topology, begin, otherwise, port, result);
+            new LayoutRetry<>(topology, begin, otherwise, port, result).ring();
         }
         closed();
     }

@@ -50,7 +50,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -168,7 +167,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<AppliedWrite>> write(Operation.Write write) {
-        return serve(write, requests, counters.writesNotApplied, current -> {
+        return serve(write, requests, current -> {
             PartitionId partition = current.partitionOf(write.key());
             Mutation<DotSet> mutation = current.tokens().decode(write.mutation(), partition);
             return newest -> {
@@ -197,21 +196,20 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** @param view what the client gets of a row */
     private <T> CompletionStage<Result<T>> read(Operation.Read read, BiFunction<JoinedRow, Topology, Result<T>> view) {
-        return serve(read, requests, counters.readsFailed, current -> {
+        return serve(read, requests, current -> {
             DotSet session = read.session().isPresent()
                     ? current.tokens().context(read.session().get(), current.partitionOf(read.key()))
                     : DotSet.EMPTY;
-            return newest -> new PendingRead(read, session, newest, requests).start(result -> {
-                (result instanceof Result.Done ? counters.reads : counters.readsFailed).increment();
-                return result.flatMap(joined -> view.apply(
-                        new JoinedRow(joined.row().liveAt(ports.clock().wallMillis()), joined.answeredBy()), newest));
-            });
+            return newest -> new PendingRead(read, session, newest, requests)
+                    .start(result -> result.flatMap(joined -> view.apply(
+                            new JoinedRow(joined.row().liveAt(ports.clock().wallMillis()), joined.answeredBy()),
+                            newest)));
         });
     }
 
     @Override
     public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
-        return serve(scan, scans, null, current -> {
+        return serve(scan, scans, current -> {
             Bytes after = scan.page().isPresent()
                     ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
                     : Bytes.EMPTY;
@@ -225,16 +223,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
         Function<Topology, CompletionStage<T>> in(Topology topology) throws RefusedException;
     }
 
-    /**
-     * Admits a request, and begins it when enough replicas can be reached.
-     *
-     * @param refusals counts it if it does not begin
-     */
+    /** Admits a request, and begins it when enough replicas can be reached. */
     private <T> CompletionStage<Result<T>> serve(
-            Operation.Coordinated operation,
-            RequestPorts port,
-            @Nullable LongAdder refusals,
-            Decode<Result<T>> decode) {
+            Operation.Coordinated operation, RequestPorts port, Decode<Result<T>> decode) {
+
         Function<String, Failure> refusal = port.admit(operation.sizeBytes(), operation.deadlineNanos());
         if (refusal == null) {
             try {
@@ -245,9 +237,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 port.admission().done();
                 refusal = refused::failure;
             }
-        }
-        if (refusals != null) {
-            refusals.increment();
         }
         return Result.refused(refusal.apply(FailureMessages.subject(operation)));
     }

@@ -50,24 +50,25 @@ class LayoutRetryTest {
 
     private void retry() {
         assertThat(admission.enter(10)).isTrue();
-        LayoutRetry.reply(
-                known,
-                newest -> {
-                    begun.add(newest.placement());
-                    Span.current().child("second try").end();
-                    return second;
-                },
-                new LayoutRetry.Otherwise<>(() -> "failed", 10, DEADLINE),
-                new RequestPorts(
-                        time,
-                        new Timers(time, time),
-                        admission,
-                        new RequestCounters(),
-                        ReplicationSettings.DEFAULTS,
-                        () -> known,
-                        replica -> {},
-                        "requests"),
-                result);
+        new LayoutRetry<>(
+                        known,
+                        newest -> {
+                            begun.add(newest.placement());
+                            Span.current().child("second try").end();
+                            return second;
+                        },
+                        new LayoutRetry.Otherwise<>("failed", 10, DEADLINE),
+                        new RequestPorts(
+                                time,
+                                new Timers(time, time),
+                                admission,
+                                new RequestCounters(),
+                                ReplicationSettings.DEFAULTS,
+                                () -> known,
+                                replica -> {},
+                                "requests"),
+                        result)
+                .ring();
     }
 
     @Test

@@ -23,7 +23,7 @@ public record ClientPorts(
         List<SimulatedNode> nodes,
         RandomSource random,
         History history,
-        Consumer<Violation> violated) {
+        Consumer<Violation> violations) {
     static final long MILLI = 1_000_000;
 
     long nowNanos() {
@@ -31,7 +31,7 @@ public record ClientPorts(
     }
 
     void violated(String invariant, String sentence, String how) {
-        violated.accept(new Violation(invariant, sentence, how));
+        violations.accept(new Violation(invariant, sentence, how));
     }
 
     /** Runs a task after a random pause of up to so many milliseconds. */

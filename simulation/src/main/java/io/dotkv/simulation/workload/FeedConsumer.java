@@ -12,7 +12,6 @@ import io.dotkv.replication.feed.Feed;
 import io.dotkv.replication.feed.FeedBatch;
 import io.dotkv.simulation.history.ClientWrite;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.history.Violation;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.KeyChange;
@@ -189,10 +188,9 @@ public final class FeedConsumer implements CheckedClients {
     }
 
     private void violated(String how) {
-        ports.violated()
-                .accept(new Violation(
-                        "FeedsDeliverEverything",
-                        "A feed delivers every change, in the promised order.",
-                        "with " + mode + " " + how));
+        ports.violated(
+                "FeedsDeliverEverything",
+                "A feed delivers every change, in the promised order.",
+                "with " + mode + " " + how);
     }
 }

@@ -157,7 +157,6 @@ class UnreachableNodesTest extends ThreeNodes {
         for (int number = 0; number < 100; number++) {
             n1.put("k" + number, "v");
         }
-        assertThat(n1.replication().status().shed()).isZero();
         c.heal();
         c.settle();
         for (int number = 0; number < 100; number++) {
