@@ -1,8 +1,8 @@
 package io.dotkv.cluster.grpc;
 
-import io.dotkv.cluster.admin.AwaitedMember;
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.PlannedMoves;
+import io.dotkv.cluster.api.AwaitedMember;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.Layout;

@@ -8,7 +8,8 @@ import static io.dotkv.cluster.api.state.States.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.dotkv.cluster.admin.AwaitedMember.Reason;
+import io.dotkv.cluster.api.AwaitedMember;
+import io.dotkv.cluster.api.AwaitedMember.Reason;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.kernel.PartitionId;

@@ -41,7 +41,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         ClientApi api = new ClientWrappers(diagnostics, ports.security(), measured, answers)
                 .around(new LocalClientApi(local, clock));
         StreamBudget streams = new StreamBudget(settings.memory().unsentStreamBytes(), clock, ports.watches());
-        metrics.observe(streams);
+        metrics.observeUnsentStreams(streams::heldBytes);
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());

@@ -16,6 +16,7 @@ import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.node.NodeAssembly;
+import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.CallObservers;
@@ -109,7 +110,7 @@ final class Layers {
             var _ = attach();
         }
         metrics.identify(this::clusterId);
-        metrics.observe(storage, gossip, cluster, replication);
+
         offer(diagnostics.service(), storage != null ? storage::identity : this::self);
     }
 
@@ -174,6 +175,8 @@ final class Layers {
                 settings.storageSettings(),
                 Ports.machineBoot(),
                 new ThreadWorkers());
+        metrics.observeStorage(storage, storage::statistics, ConsumerGroup::statusOf);
+        metrics.commits().ifPresent(storage::onCommit);
         offer(
                 new StorageGrpcService(
                         storage,
@@ -189,6 +192,7 @@ final class Layers {
                 settings.name().name(),
                 new GrpcGossipTransport(this::gossipChannel),
                 new FileGenerationStore(settings.data()));
+        metrics.observeGossip(gossip::statistics);
         offer(new GossipGrpcService(gossip), gossip::identity);
     }
 
@@ -228,6 +232,7 @@ final class Layers {
                 metrics.metered(new GrpcClusterTransport(this::clusterChannel, ports.resolver())),
                 ports::secureBytes);
         follow(cluster);
+        metrics.observeCluster(cluster, cluster::statistics);
         offer(
                 new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner(), ports.channels()::mismatches),
                 this::self);
@@ -252,11 +257,18 @@ final class Layers {
         LocalReplication local = assembly.replication(
                 members, own, peers, new GrpcPullPrompt(this::replicationChannel), settings.replication());
         replication = local;
+        metrics.observeReplication(local::status, local::streams);
         if (settings.metrics().hasCanary()) {
             assembly.onStart(
                     new Canary(local, ports.clock(), ports.scheduler(), ports.random(), metrics.canary())::start);
         }
-        ReplicationLimits.register(diagnostics.live(), local, settings.live(), settings.scrub());
+        ReplicationLimits.register(
+                diagnostics.live(),
+                settings.live(),
+                settings.scrub(),
+                local::limitRequests,
+                local::limitScans,
+                local::limitScrub);
         services.addAll(new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics));
     }
 

@@ -2,15 +2,21 @@ package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.RowPage.KeyedRow;
+import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** A step of a backup, which an operator may take, or of a restore, which takes an admin. */
 public sealed interface BackupOperation<R> extends Operation<R> {
+    /**
+     * The row whose number is the start of the newest complete backup. Backups leave it out, like restores' progress.
+     */
+    Key LAST_BACKUP = KeySpace.RESTORES.row(Bytes.utf8("last backup"));
 
     @Override
     default List<Access> access() {

@@ -65,4 +65,11 @@ public record ReplicationStatus(
      * @param unanswered how many calls wait for its answer
      */
     public record StreamStatus(NodeId node, boolean isReachable, int unanswered) {}
+
+    /**
+     * A consumer group.
+     *
+     * @param committedMillis the wall time up to which the changes of all partitions are committed, if it is known
+     */
+    public record GroupStatus(OptionalLong committedMillis, int members) {}
 }

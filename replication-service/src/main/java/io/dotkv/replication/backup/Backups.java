@@ -18,11 +18,9 @@ import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.Locks;
-import io.dotkv.replication.strict.Sequences;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Group;
-import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +36,6 @@ import java.util.function.Function;
 public final class Backups {
     /** The source can go on after its last backup. Its tokens are covered for so many changes of its register. */
     private static final long SPARE_EPOCHS = 100_000;
-
-    /** The row with the start of the newest complete backup. Backups leave it out, like the progress of restores. */
-    public static final Key LAST_BACKUP = KeySpace.RESTORES.row(Bytes.utf8("last backup"));
 
     private static final int ROWS_AT_ONCE = 32;
 
@@ -64,7 +59,7 @@ public final class Backups {
             return Result.done(new Source(
                     agreement.clusterId(),
                     agreement.layout().partitions(),
-                    Sequences.numberIn(offset.group()) + versions));
+                    offset.group().number() + versions));
         });
     }
 
@@ -87,12 +82,8 @@ public final class Backups {
     /** Notes a complete backup of this cluster. Returns whether it is the newest. */
     public CompletionStage<Result<Boolean>> record(String clusterId, long startedMillis, long deadlineNanos) {
         long millis = Math.min(startedMillis, port.clock().wallMillis());
-        return Result.then(topologyOf(clusterId), topology -> groups.raise(LAST_BACKUP, millis, deadlineNanos));
-    }
-
-    /** The wall time in a state of {@link #LAST_BACKUP}; 0 if there is none. */
-    public static long startedMillis(Group lastBackup) {
-        return Sequences.numberIn(lastBackup);
+        return Result.then(
+                topologyOf(clusterId), topology -> groups.raise(BackupOperation.LAST_BACKUP, millis, deadlineNanos));
     }
 
     /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */

@@ -9,7 +9,6 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.strict.Sequences;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Group;
@@ -56,7 +55,7 @@ final class GroupRestorer {
         }
         Key row = KeySpace.SEQUENCES.row(job.rename(name, KeySpace.MAX_KEY_BYTES));
         return Result.then(
-                raise(row, LongMath.saturatedAdd(Sequences.numberIn(newest.group()), sequenceGap), deadlineNanos),
+                raise(row, LongMath.saturatedAdd(newest.group().number(), sequenceGap), deadlineNanos),
                 raised -> Result.done(raised ? RestoreResult.SEQUENCE : RestoreResult.EQUAL));
     }
 
@@ -110,7 +109,7 @@ final class GroupRestorer {
     CompletionStage<Result<Boolean>> raise(Key row, long number, long deadlineNanos) {
         return change(
                 row,
-                group -> Sequences.numberIn(group) < number
+                group -> group.number() < number
                         ? List.of(new Transaction.Put(Bytes.EMPTY, Bytes.utf8(Long.toString(number)), 0))
                         : List.of(),
                 deadlineNanos);

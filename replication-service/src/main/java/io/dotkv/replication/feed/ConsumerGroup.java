@@ -6,6 +6,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.GroupUser;
+import io.dotkv.replication.api.ReplicationStatus.GroupStatus;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.Transaction;
@@ -120,6 +121,14 @@ public record ConsumerGroup(Group keys) {
                 .mapToLong(each -> each.currentMillis() == 0 ? createdMillis : each.currentMillis())
                 .filter(millis -> millis > 0)
                 .min();
+    }
+
+    /** Empty if there is no such group. */
+    public static Optional<GroupStatus> statusOf(Group keys) {
+        return Optional.of(new ConsumerGroup(keys))
+                .filter(ConsumerGroup::exists)
+                .map(group ->
+                        new GroupStatus(group.committedMillis(), group.members().size()));
     }
 
     public boolean exists() {

@@ -1,7 +1,7 @@
 package io.dotkv.replication.move;
 
-import io.dotkv.cluster.admin.AwaitedMember;
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.AwaitedMember;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;

@@ -79,7 +79,7 @@ final class LockSlots {
         return Result.then(
                 keys.read(Locks.TOKEN_OFFSET, deadlineNanos),
                 offset -> Result.then(
-                        take(claim, lock.group, free, Sequences.numberIn(offset.group()), deadlineNanos),
+                        take(claim, lock.group, free, offset.group().number(), deadlineNanos),
                         taken -> Result.done(taken.map(own -> Stream.concat(lock.holders.stream(), Stream.of(own))
                                 .toList()))));
     }
@@ -105,7 +105,7 @@ final class LockSlots {
     private CompletionStage<Result<Optional<Holder>>> confirm(Claim claim, Holder own, long deadlineNanos) {
         return Result.then(
                 keys.read(Locks.TOKEN_OFFSET, deadlineNanos),
-                offset -> own.token() == own.version() + Sequences.numberIn(offset.group())
+                offset -> own.token() == own.version() + offset.group().number()
                         ? Result.done(Optional.of(own))
                         : Result.then(
                                 release(claim.name(), claim.lease(), deadlineNanos),

@@ -1,17 +1,14 @@
 package io.dotkv.replication.strict;
 
-import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation.Block;
 import io.dotkv.replication.coordinate.RequestAdmission;
-import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.Transaction;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -63,13 +60,6 @@ public final class Sequences {
         return Result.then(
                 reserve(name, count, deadlineNanos),
                 block -> block.first() > after ? Result.done(block) : Result.refused(neverReturned(after)));
-    }
-
-    /** The number in the group of a sequence; 0 if there is none. */
-    public static long numberIn(Group group) {
-        return group.entry(Bytes.EMPTY)
-                .map(entry -> Longs.tryParse(new String(entry.value().array(), StandardCharsets.US_ASCII)))
-                .orElse(0L);
     }
 
     private synchronized Optional<Block> take(Bytes name, int count, long after) {

@@ -1,28 +1,32 @@
 package io.dotkv.telemetry.live;
 
 import io.dotkv.replication.api.ScrubSettings;
-import io.dotkv.replication.local.LocalReplication;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Registers the live settings of the replication layer. */
 public final class ReplicationLimits {
     private ReplicationLimits() {}
 
-    /** Registers the limits of admission and of the background scrub. */
+    /** Registers the limits of admission and of the background scrub, each with who is told its new values. */
     public static void register(
-            LiveSettings live, LocalReplication layer, InitialSettings initial, ScrubSettings scrub) {
+            LiveSettings live,
+            InitialSettings initial,
+            ScrubSettings scrub,
+            LongConsumer requests,
+            LongConsumer scans,
+            LongConsumer scrubBytes) {
         int most = InitialSettings.MAX_COUNT;
-        live.number(
-                "max-requests", "Requests coordinated at once.", initial.maxRequests(), 1, most, layer::limitRequests);
-        live.number("max-scans", "Scans coordinated at once.", initial.maxScans(), 1, most, layer::limitScans);
+        live.number("max-requests", "Requests coordinated at once.", initial.maxRequests(), 1, most, requests);
+        live.number("max-scans", "Scans coordinated at once.", initial.maxScans(), 1, most, scans);
         live.number(
                 "scrub-kib-per-second",
                 "Read limit of the background scrub.",
                 scrub.bytesPerSecond() / 1024,
                 1,
                 Integer.MAX_VALUE,
-                kib -> layer.limitScrub(kib * 1024));
+                kib -> scrubBytes.accept(kib * 1024));
     }
 
     /** Registers the default deadline; its value in milliseconds. */

@@ -2,33 +2,34 @@ package io.dotkv.telemetry.metrics;
 
 import com.google.common.collect.Maps;
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterStatistics;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.ClusterState;
-import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.gossip.api.GossipStatistics;
-import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.NodeId;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The metrics of the cluster and gossip layers. */
 final class ClusterMetrics {
     private ClusterMetrics() {}
 
-    static void define(Metrics metrics, LocalGossip gossip) {
+    static void define(Metrics metrics, Supplier<CompletionStage<GossipStatistics>> statistics) {
         metrics.observe(
                 "gossip",
-                () -> Metrics.await(gossip.statistics()),
+                () -> Metrics.await(statistics.get()),
                 of -> of.whole()
                         .gauge("dotkv.gossip.size", "By", "Size of the stored rumours.", GossipStatistics::storedBytes)
                         .gauge("dotkv.gossip.hot_rumours", "", "Rumours that are being spread.", GossipStatistics::hot)
@@ -39,7 +40,7 @@ final class ClusterMetrics {
                                 GossipStatistics::dropped));
     }
 
-    static void define(Metrics metrics, LocalCluster cluster) {
+    static void define(Metrics metrics, Cluster cluster, Supplier<CompletionStage<ClusterStatistics>> statistics) {
         Consumer<Health> events = metrics.counter(
                 "dotkv.cluster.member_events",
                 "",
@@ -55,7 +56,7 @@ final class ClusterMetrics {
                 }
             }
         });
-        metrics.observe("cluster", () -> Metrics.await(cluster.statistics()), of -> {
+        metrics.observe("cluster", () -> Metrics.await(statistics.get()), of -> {
             membersAndRegister(of);
             layout(of);
         });

@@ -1,17 +1,21 @@
 package io.dotkv.telemetry.metrics;
 
 import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterStatistics;
 import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.state.RegisteredMember;
-import io.dotkv.cluster.local.LocalCluster;
-import io.dotkv.gossip.local.LocalGossip;
+import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.proto.security.v1.Protection;
-import io.dotkv.replication.grpc.stream.StreamBudget;
-import io.dotkv.replication.local.LocalReplication;
+import io.dotkv.replication.api.ReplicationStatus;
+import io.dotkv.replication.api.ReplicationStatus.GroupStatus;
+import io.dotkv.replication.api.ReplicationStatus.StreamStatus;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageStatistics;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.local.LocalStorage;
+import io.dotkv.storage.api.strict.Group;
 import io.dotkv.telemetry.live.LogQueue;
 import io.dotkv.telemetry.otlp.OtelVariables;
 import io.grpc.ServerStreamTracer;
@@ -23,6 +27,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,29 +88,33 @@ public final class NodeMetrics implements AutoCloseable {
         return new OperationMetrics(metrics, exporters != null);
     }
 
-    /** Observes the layers that run in this process. */
-    public void observe(
-            @Nullable LocalStorage storage,
-            @Nullable LocalGossip gossip,
-            @Nullable LocalCluster cluster,
-            @Nullable LocalReplication replication) {
-        if (exporters == null) {
-            return;
+    /** @param groups reads a consumer group from its strict keys */
+    public void observeStorage(
+            Storage storage, Supplier<StorageStatistics> statistics, Function<Group, Optional<GroupStatus>> groups) {
+        if (exporters != null) {
+            StorageMetrics.define(metrics, storage, statistics, number -> names.getOrDefault(number, "#" + number));
+            StrictRowMetrics.define(metrics, storage, groups);
         }
-        if (storage != null) {
-            StorageMetrics.define(metrics, storage, number -> names.getOrDefault(number, "#" + number));
-            StrictRowMetrics.define(metrics, storage);
-        }
-        if (gossip != null) {
-            ClusterMetrics.define(metrics, gossip);
-        }
-        if (cluster != null) {
-            ClusterMetrics.define(metrics, cluster);
+    }
+
+    /** Who is to be told the number of tasks of each group commit. Call it once. */
+    public Optional<IntConsumer> commits() {
+        return exporters == null ? Optional.empty() : Optional.of(StorageMetrics.commits(metrics));
+    }
+
+    public void observeGossip(Supplier<CompletionStage<GossipStatistics>> statistics) {
+        ClusterMetrics.define(metrics, statistics);
+    }
+
+    public void observeCluster(Cluster cluster, Supplier<CompletionStage<ClusterStatistics>> statistics) {
+        if (exporters != null) {
+            ClusterMetrics.define(metrics, cluster, statistics);
             var _ = cluster.watch(view -> view.agreement().ifPresent(this::learnNames));
         }
-        if (replication != null) {
-            ReplicationMetrics.define(metrics, replication);
-        }
+    }
+
+    public void observeReplication(Supplier<ReplicationStatus> status, Supplier<List<StreamStatus>> streams) {
+        ReplicationMetrics.define(metrics, status, streams);
     }
 
     /** Observes how the process is protected. */
@@ -131,12 +143,12 @@ public final class NodeMetrics implements AutoCloseable {
                 (double) security.droppedAuditLines());
     }
 
-    public void observe(StreamBudget streams) {
+    public void observeUnsentStreams(LongSupplier bytes) {
         metrics.gauge(
                 "dotkv.server.unsent_streams",
                 "By",
                 "Large answers of watches and backups that clients have not received.",
-                () -> (double) streams.heldBytes());
+                () -> (double) bytes.getAsLong());
     }
 
     public void observe(LogQueue log) {

@@ -4,19 +4,19 @@ import com.google.common.collect.Maps;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.ReplicationStatus.PeerStatus;
 import io.dotkv.replication.api.ReplicationStatus.StreamStatus;
-import io.dotkv.replication.local.LocalReplication;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The metrics of the replication layer that its status has. */
 final class ReplicationMetrics {
     private ReplicationMetrics() {}
 
-    static void define(Metrics metrics, LocalReplication replication) {
-        metrics.observe("replication", replication::status, of -> {
+    static void define(Metrics metrics, Supplier<ReplicationStatus> status, Supplier<List<StreamStatus>> streams) {
+        metrics.observe("replication", status::get, of -> {
             requests(of);
             convergence(of);
         });
-        metrics.observe("streams", replication::streams, ReplicationMetrics::streams);
+        metrics.observe("streams", streams::get, ReplicationMetrics::streams);
     }
 
     private static void requests(SnapshotMetrics<ReplicationStatus> of) {

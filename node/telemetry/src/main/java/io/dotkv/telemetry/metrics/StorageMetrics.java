@@ -4,14 +4,15 @@ import com.google.common.collect.Maps;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageStatistics;
-import io.dotkv.storage.local.LocalStorage;
-import io.opentelemetry.api.metrics.DoubleHistogram;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
 
 /** The metrics of the storage layer. */
 final class StorageMetrics {
@@ -19,11 +20,15 @@ final class StorageMetrics {
 
     private StorageMetrics() {}
 
+    /** Takes the number of tasks of each group commit. */
+    static IntConsumer commits(Metrics metrics) {
+        return metrics.histogram("dotkv.storage.batch.tasks", "", "Tasks in a group commit.", TASKS)::record;
+    }
+
     /** @param names the name of the node with a number */
-    static void define(Metrics metrics, LocalStorage storage, IntFunction<String> names) {
-        DoubleHistogram batches = metrics.histogram("dotkv.storage.batch.tasks", "", "Tasks in a group commit.", TASKS);
-        storage.onCommit(batches::record);
-        metrics.observe("queues", storage::statistics, of -> {
+    static void define(
+            Metrics metrics, Storage storage, Supplier<StorageStatistics> statistics, IntFunction<String> names) {
+        metrics.observe("queues", statistics::get, of -> {
             queues(of);
             expiry(of);
         });

@@ -1,11 +1,10 @@
 package io.dotkv.telemetry.metrics;
 
-import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.replication.backup.Backups;
-import io.dotkv.replication.feed.ConsumerGroup;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.ReplicationStatus.GroupStatus;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
@@ -16,12 +15,14 @@ import io.dotkv.storage.api.strict.Proposal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * The metrics of consumer groups and backups. They are read from the node's own replicas of their strict keys, so they
@@ -35,21 +36,17 @@ final class StrictRowMetrics {
 
     private StrictRowMetrics() {}
 
-    static void define(Metrics metrics, Storage storage) {
+    static void define(Metrics metrics, Storage storage, Function<Group, Optional<GroupStatus>> status) {
         metrics.observe(
                 "consumers",
-                () -> consumerGroups(storage),
+                () -> consumerGroups(storage, status),
                 of -> of.by("group", groups -> groups)
                         .gauge(
                                 "dotkv.feed.group.lag",
                                 "s",
                                 "Upper bound of the age of the oldest change that a consumer group has not committed.",
                                 group -> ageSeconds(group.committedMillis()))
-                        .gauge(
-                                "dotkv.feed.group.members",
-                                "",
-                                "Members of a consumer group.",
-                                group -> group.members().size()));
+                        .gauge("dotkv.feed.group.members", "", "Members of a consumer group.", GroupStatus::members));
         metrics.observe(
                 "backups",
                 () -> lastBackup(storage),
@@ -69,20 +66,21 @@ final class StrictRowMetrics {
 
     private static OptionalLong lastBackup(Storage storage)
             throws InterruptedException, ExecutionException, TimeoutException, MalformedException {
-        return groups(storage, Backups.LAST_BACKUP.bytes()).values().stream()
-                .mapToLong(Backups::startedMillis)
+        return groups(storage, BackupOperation.LAST_BACKUP.bytes()).values().stream()
+                .mapToLong(Group::number)
                 .filter(millis -> millis > 0)
                 .max();
     }
 
-    private static Map<String, ConsumerGroup> consumerGroups(Storage storage)
+    private static Map<String, GroupStatus> consumerGroups(
+            Storage storage, Function<Group, Optional<GroupStatus>> status)
             throws InterruptedException, ExecutionException, TimeoutException, MalformedException {
-        Map<String, ConsumerGroup> byName = new TreeMap<>();
+        Map<String, GroupStatus> byName = new TreeMap<>();
         groups(storage, KeySpace.CONSUMERS.prefix())
-                .forEach((row, group) -> byName.put(
-                        new String(KeySpace.CONSUMERS.nameOf(row).array(), StandardCharsets.UTF_8),
-                        new ConsumerGroup(group)));
-        return Maps.filterValues(byName, ConsumerGroup::exists);
+                .forEach((row, keys) -> status.apply(keys)
+                        .ifPresent(group -> byName.put(
+                                new String(KeySpace.CONSUMERS.nameOf(row).array(), StandardCharsets.UTF_8), group)));
+        return byName;
     }
 
     /** The newest proposals in the rows with a prefix. A storage without partitions refuses, and has none. */

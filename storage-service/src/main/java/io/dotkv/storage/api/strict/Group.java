@@ -55,6 +55,13 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
         return Optional.ofNullable(entries.get(key));
     }
 
+    /** The decimal number under the empty key, as a sequence has it; 0 if there is none. */
+    public long number() {
+        return entry(Bytes.EMPTY)
+                .map(entry -> Longs.tryParse(new String(entry.value().array(), StandardCharsets.US_ASCII)))
+                .orElse(0L);
+    }
+
     public Optional<Receipt> receipt(TransactionId id) {
         for (Receipt receipt : receipts.reversed()) {
             if (receipt.id().hasClientOf(id) && receipt.id().sequence() == id.sequence()) {

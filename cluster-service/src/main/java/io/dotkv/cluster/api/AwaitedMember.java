@@ -1,8 +1,5 @@
-package io.dotkv.cluster.admin;
+package io.dotkv.cluster.api;
 
-import io.dotkv.cluster.api.Agreement;
-import io.dotkv.cluster.api.ClusterView;
-import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.Placement.Phase;
@@ -44,12 +41,12 @@ public record AwaitedMember(NodeId node, Reason reason, int partitions, long sin
     }
 
     /**
-     * All members that are awaited, in order of name.
+     * All members that are awaited, in order of name, in a cluster that has formed.
      *
      * @param learnedMillis the wall time at which this observer learned of a version of the layout
      */
     public static List<AwaitedMember> of(ClusterView view, LongUnaryOperator learnedMillis) {
-        Agreement agreement = ClusterAdmin.agreementOf(view);
+        Agreement agreement = view.agreement().orElseThrow();
         Layout layout = agreement.layout();
         BitSet living = view.living();
         SortedMap<Wait, Waiting> all = new TreeMap<>(Wait.ORDER);
