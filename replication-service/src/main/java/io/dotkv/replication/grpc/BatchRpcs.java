@@ -19,11 +19,11 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.replication.grpc.codec.StatusTable;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -110,7 +110,7 @@ record BatchRpcs(ReplicationGrpcService single, Rpcs rpcs) {
             Decoded<R, T> part = parts.get(index);
             switch (rpcs.encode(part, results.get(index))) {
                 case Result.Done<T>(T response) -> done.accept(response);
-                case Result.Failed<T> failure -> failed.accept(BatchCodec.failure(part.status(failure)));
+                case Result.Failed<T> failure -> failed.accept(StatusTable.asPart(part.status(failure)));
             }
         }
     }

@@ -10,7 +10,6 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.grpc.codec.BatchCodec;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.wire.PossibleAge;
@@ -268,7 +267,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             }
             PipelineResponse failure = PipelineResponse.newBuilder()
                     .setId(id)
-                    .setFailure(BatchCodec.failure(status))
+                    .setFailure(StatusTable.asPart(status))
                     .build();
             room.add(failure.getSerializedSize());
             answer(failure);

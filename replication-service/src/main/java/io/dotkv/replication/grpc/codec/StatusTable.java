@@ -48,6 +48,15 @@ public final class StatusTable {
         return begin(failure).addDetails(Any.pack(outcome.build())).build();
     }
 
+    /** A status as a part of the answer of a batch or pipeline. */
+    public static io.dotkv.proto.replication.v1.Failure asPart(Status status) {
+        return io.dotkv.proto.replication.v1.Failure.newBuilder()
+                .setCode(status.getCode())
+                .setMessage(status.getMessage())
+                .addAllDetails(status.getDetailsList())
+                .build();
+    }
+
     private static Status.Builder begin(Failure failure) {
         Status.Builder status = Status.newBuilder()
                 .setCode(Code.valueOf(failure.code().name()).getNumber())
