@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.client.Client;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Renewable;
@@ -40,6 +41,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -163,12 +165,14 @@ final class RenewedCredentialsTest {
     @Test
     void aClientRetriesWithTheNewTokenAndKeepsItWhileTheFileIsEmpty() throws Exception {
         String first = newTokenFile();
-        ClientOptions options = CommandLine.populateCommand(
-                new ClientOptions(),
-                "--certs=" + folder.resolve("n1"),
-                "--token-file=" + folder.resolve("token"),
-                "--endpoint=127.0.0.1:" + node.port(),
-                "--timeout=60s");
+        ClientOptions options = new ClientOptions();
+        new CommandLine(options)
+                .registerConverter(Duration.class, new DurationConverter())
+                .parseArgs(
+                        "--certs=" + folder.resolve("n1"),
+                        "--token-file=" + folder.resolve("token"),
+                        "--endpoint=127.0.0.1:" + node.port(),
+                        "--timeout=60s");
         try (Client client = options.open()) {
             Callable<String> caller =
                     () -> client.repeat(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
