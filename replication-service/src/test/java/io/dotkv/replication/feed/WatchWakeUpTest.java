@@ -11,16 +11,19 @@ import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.FixedCluster;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.local.LocalReplication;
+import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
+import io.dotkv.storage.api.feed.Retention;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
@@ -30,7 +33,9 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -44,10 +49,12 @@ class WatchWakeUpTest {
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final SimulatedProcess scheduler = time.process();
+    private final StorageSettings usual = StorageSettings.defaults(StorageSettings.Durability.SYNC, 1);
     private final LocalStorage storage = new LocalStorage(
             new MemoryEngine(),
             new MemoryIdentityStore(),
-            StorageSettings.defaults(StorageSettings.Durability.SYNC, 1),
+            usual.with(usual.replicas()
+                    .with(new Retention(new TreeMap<>(Map.of(Bytes.utf8("retained"), 600_000L)), 0))),
             new StoragePorts(
                     time,
                     new SeededRandom(1),
@@ -126,14 +133,15 @@ class WatchWakeUpTest {
     }
 
     private Key put(LocalReplication node, String name) {
+        return put(node, name, 0);
+    }
+
+    private Key put(LocalReplication node, String name, long expiresMillis) {
         Key key = Key.of(name);
-        CompletableFuture<?> write = node.write(new Operation.Write(
-                        key,
-                        Optional.of(Bytes.EMPTY),
-                        Optional.empty(),
-                        Consistency.QUORUM,
-                        name,
-                        time.monotonicNanos() + SECOND))
+        Mutation<ContextToken> value = new Mutation.Replace<>(
+                Optional.of(Bytes.EMPTY), Optional.empty(), expiresMillis, Mutation.Expected.ANYTHING);
+        CompletableFuture<?> write = node.write(
+                        new Operation.Write(key, value, Consistency.QUORUM, name, time.monotonicNanos() + SECOND))
                 .toCompletableFuture();
         assertThat(time.runUntil(write::isDone, SECOND)).isTrue();
         return key;
@@ -153,6 +161,14 @@ class WatchWakeUpTest {
         Key key = put(node, "k");
         time.runFor(MILLI);
         assertThat(delivered).containsExactly(key);
+    }
+
+    @Test
+    void anExpiryInAHistoryWakesAnIdleWatchAlthoughNobodyWrites() {
+        Key key = put(watchedNode(true), "retained", time.wallMillis() + 5_000);
+        time.runFor(SECOND);
+        delivered.clear();
+        assertThat(time.runUntil(() -> delivered.contains(key), 90 * SECOND)).isTrue();
     }
 
     @ParameterizedTest
