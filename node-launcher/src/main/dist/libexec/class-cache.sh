@@ -48,12 +48,22 @@ use_class_cache() {
   fi
 }
 
-# The cache gets no machine code, which would be for this processor only.
+# train: runs nodes in a temporary folder. The caller's variables would give them real seeds or certificates.
+# The cache gets no machine code, which would be for this processor only, and no record of what was compiled:
+# a node would compile those methods as this short run did, without optimizing them.
+train() {
+  local folder
+  folder=$(mktemp -d) || return
+  unset "${!DOTKV_@}"
+  "${dotkv_java[@]}" "-XX:AOTCacheOutput=$cache" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
+    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:-AOTRecordTraining \
+    -cp "$home/lib/dotkv.jar" io.dotkv.launcher.ClassCacheTraining "$folder"
+  rm -rf "$folder"
+}
+
 make_class_cache() {
   local cache=$home/lib/dotkv.aot now said
-  rm -f "$cache" "$cache.txt" && now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" &&
-    said=$("${dotkv_java[@]}" "-XX:AOTCacheOutput=$cache" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
-      -XX:-AOTAdapterCaching -XX:-AOTStubCaching -cp "$home/lib/dotkv.jar" io.dotkv.launcher.ClassCacheTraining 2>&1)
+  rm -f "$cache" "$cache.txt" && now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" && said=$(train 2>&1)
   if ! [ -s "$cache" ] || [ -e "$cache.txt" ]; then
     echo "dotkv: $cache could not be made. May this user write there? ${said:-}" >&2
     return 7
