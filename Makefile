@@ -90,8 +90,8 @@ test: jdk $(DISTRIBUTION) ## run the tests: all but the tag soak, one TAG, or TE
 .PHONY: soak
 soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
 	@touch .test-started
-	$(MVN) test $(BUILT) -DforkCount=1 -Ddotkv.figures=full -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 \
-	  -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
+	$(MVN) test $(BUILT) -DforkCount=1 -Djunit.jupiter.execution.parallel.enabled=false -Ddotkv.figures=full \
+	  -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
 	$(MAKE) model RUNS=20000
 	.ci/reproducible-check
@@ -101,9 +101,11 @@ seeds: jdk ## record new seeds for the planted faults that their recorded seeds 
 	$(MVN) $(QUIET) $(PARALLEL) test -pl simulation -am -Dgroups=planted -Ddotkv.seeds.record=true
 
 .PHONY: lint
-lint: jdk proto-lint ## check the format, the width of prose and the protos, and compile with Error Prone and NullAway
+lint: jdk proto-lint ## check the format, the width of prose and the protos, and compile with Error Prone (FOLDERS=tools: these alone)
 	find . \( -name target -o -name node_modules \) -prune -o \( -name '*.md' -o -name '*.java' \) -print0 | xargs -0 .ci/wrap --check
 	$(MVN) $(QUIET) $(PARALLEL) -Plint test-compile
+	$(MVN) $(QUIET) -f .ci/error-prone.xml dependency:build-classpath -Dmdep.outputFile="$(CURDIR)/target/lint/error-prone"
+	.ci/error-prone $(FOLDERS)
 
 .PHONY: verify
 verify: lint sbom test ## run everything that a change must pass: lint, the SBOM and all tests; changes no source

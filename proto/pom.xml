@@ -55,17 +55,15 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Generated code is not ours to mend: no lint, no Error Prone. -->
+      <!-- Generated code is not ours to mend: no warnings. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <failOnWarning>false</failOnWarning>
           <showWarnings>false</showWarnings>
-          <compilerArgs combine.self="override">
+          <compilerArgs>
             <arg>-Xlint:none</arg>
           </compilerArgs>
-          <annotationProcessorPaths combine.self="override" />
         </configuration>
       </plugin>
     </plugins>
