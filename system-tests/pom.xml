@@ -10,8 +10,8 @@
   <description>Tests of the packaged program, with real processes</description>
 
   <properties>
-    <!-- These tests wait about as much as they work. -->
-    <forkCount>3</forkCount>
+    <!-- Classes run side by side within it: see junit-platform.properties. -->
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

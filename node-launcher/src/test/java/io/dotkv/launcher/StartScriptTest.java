@@ -2,10 +2,9 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.launcher.node.OptionsFile;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -75,10 +74,7 @@ class StartScriptTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void aNodeOutlivesAHangUpAndIsFoundThroughTheEnvironment() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.free(1);
         Run run =
                 program.run("export DOTKV_LISTEN=127.0.0.1:" + port + " DOTKV_ENDPOINT=127.0.0.1:" + port + "\n" + """
                 printf '\\xef\\xbb\\xbf--engine memory\\r\\n--partitions 1\\r\\n--memory-mib 600\\r\\n' >options
@@ -97,7 +93,9 @@ class StartScriptTest {
     @Test
     void aCopyKeepsItsClassCacheWhichHasNoMachineCode() throws Exception {
         shown("dotkv --make-class-cache && cp -R dist copy && touch -t 203001010000 copy/lib/*");
-        assertThat(folder.resolve("dist/lib/dotkv.aot")).content().contains("-XX:-AOTAdapterCaching");
+        assertThat(folder.resolve("dist/lib/dotkv.aot"))
+                .content()
+                .contains("-XX:-AOTAdapterCaching", "-XX:-AOTRecordTraining");
         assertThat(options("copy/bin/dotkv version"))
                 .contains("-XX:AOTCache=" + folder.toRealPath().resolve("copy/lib/dotkv.aot"));
         for (String jar : List.of("dotkv.jar", "library.jar")) {
@@ -105,6 +103,21 @@ class StartScriptTest {
             assertThat(Files.getLastModifiedTime(folder.resolve("copy/lib/" + jar)))
                     .isEqualTo(made);
         }
+    }
+
+    @Test
+    void theNodesThatTrainTheClassCacheGetNoOptionsOfTheCaller() throws Exception {
+        program.script("java/bin/java", """
+                #!/bin/sh
+                for word; do
+                  case $word in -XX:AOTCacheOutput=*) env >"${word#*=}" ;; esac
+                done
+                """);
+        shown("DOTKV_SEEDS=localhost:1 dotkv --make-class-cache");
+        assertThat(folder.resolve("dist/lib/dotkv.aot"))
+                .content()
+                .contains("PATH=")
+                .doesNotContain("DOTKV_SEEDS");
     }
 
     @ParameterizedTest

@@ -34,6 +34,9 @@ final class Calls {
     /** How long a test waits for what must happen. It judges no speed: it only ends a test that would hang. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
+    /** A try is a call, a scrape or a whole command, and takes its CPU time from the nodes that are waited for. */
+    private static final Duration BETWEEN_TRIES = Duration.ofMillis(100);
+
     private Calls() {}
 
     static PutResponse put(RunningNode node, String key, String value, String context, Consistency level) {
@@ -63,12 +66,20 @@ final class Calls {
     /** The same, for what may take longer than {@link #PATIENCE}. */
     static void await(Duration limit, String what, BooleanSupplier condition) {
         Until.isTrue(limit, what, () -> {
-            try {
-                return condition.getAsBoolean();
-            } catch (StatusRuntimeException failed) {
-                return false;
+            boolean holds = holds(condition);
+            if (!holds) {
+                Until.pause(BETWEEN_TRIES);
             }
+            return holds;
         });
+    }
+
+    private static boolean holds(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean();
+        } catch (StatusRuntimeException failed) {
+            return false;
+        }
     }
 
     /** Waits until a call is answered; the answer. */

@@ -29,18 +29,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Everything that keys may have is dumped from a cluster of three, and loaded into a cluster of one. */
 @Tag("acceptance")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class CopiedClusterTest {
+final class CopiedClusterTest extends OnSharedCluster {
     private static final ByteString BINARY = ByteString.fromHex("00ff80fe0a09");
     /** The same in the text format. */
     private static final String BYTES = "'\\x00\\xff\\x80\\xfe\\n\\t'";
@@ -50,87 +45,81 @@ final class CopiedClusterTest {
     @TempDir
     private static Path folder;
 
-    @AutoClose
-    private static final RunningCluster original = new RunningCluster();
-
-    @AutoClose
-    private static final RunningCluster single = new RunningCluster(1, RunningNode::start);
-
-    private static final RunningNode copy = single.node(1);
-
     @Test
-    @Order(1)
     void whatIsDumpedAndLoadedReadsAsBeforeAlsoWhenItIsLoadedTwice() throws IOException {
         plainValues();
         dataTypes();
         mixed();
-        Path dump = dump(original.node(2));
-        Path each = dump(original.node(3), "--siblings", "all");
+        Path dump = dump(cluster.node(2));
+        Path each = dump(cluster.node(3), "--siblings", "all");
         assertThat(each).as("all is what jsonl has").hasSameBinaryContentAs(dump);
-        Map<ByteString, Content> expected = contents(original.node(1));
+        Map<ByteString, Content> expected = contents(cluster.node(1));
         assertThat(expected).hasSize(19);
-        for (Path file : List.of(dump, each)) {
-            Calls.command(copy.endpoint(), "load", file.toString());
-            assertThat(contents(copy)).isEqualTo(expected);
+        try (RunningCluster single = new RunningCluster(1, RunningNode::start)) {
+            RunningNode copy = single.node(1);
+            for (Path file : List.of(dump, each)) {
+                Calls.command(copy.endpoint(), "load", file.toString());
+                assertThat(contents(copy)).isEqualTo(expected);
+            }
+            assertThat(dump(copy)).hasSameBinaryContentAs(dump);
+            assertThat(dump(copy, "--local")).as("the storage by itself, too").hasSameBinaryContentAs(dump);
         }
-        assertThat(dump(copy)).hasSameBinaryContentAs(dump);
-        assertThat(dump(copy, "--local")).as("the storage by itself, too").hasSameBinaryContentAs(dump);
     }
 
     @Test
-    @Order(2)
     void aKeyThatIsLargerThanAPageIsReadByItself() throws CallFailed {
         String[] values = IntStream.range(0, 5)
                 .mapToObj(number -> ("sibling " + number).repeat(5_000))
                 .toArray(String[]::new);
-        siblings("large", values);
-        siblings("large siblings", values);
-        update("key: 'large' counter { add: 42 }");
+        siblings("paged/large", values);
+        siblings("paged/large siblings", values);
+        update("key: 'paged/large' counter { add: 42 }");
+        siblings("paged/before", "v");
+        siblings("paged/next", "v");
         List<DumpEntry> whole = scan(Channels.MAX_ANSWER_BYTES);
         assertThat(scan(64 << 10)).isEqualTo(whole);
-        assertThat(whole.stream().filter(entry -> entry.key().toStringUtf8().startsWith("large")))
+        assertThat(whole.stream().filter(entry -> entry.key().toStringUtf8().startsWith("paged/large")))
                 .hasSize(2)
                 .allMatch(entry -> entry.plainValues().size() == 5);
     }
 
     @Test
-    @Order(3)
     void scanAndDeleteSeeAllValuesOfAKeyThatIsLargerThanWhatClientsTakeByDefault() throws IOException {
         siblings(
                 "huge",
                 IntStream.range(0, 5)
                         .mapToObj(number -> Integer.toString(number).repeat(1 << 20))
                         .toArray(String[]::new));
-        String endpoint = original.node(3).endpoint();
+        String endpoint = cluster.node(3).endpoint();
         assertThat(Calls.command(endpoint, "scan", "--prefix", "huge")).contains("and 4 concurrent values");
         Calls.command(endpoint, "delete", "--yes", "--prefix", "huge");
-        assertThat(Calls.get(original.node(1), "huge", ALL).getPresence()).isEqualTo(Presence.NOT_FOUND);
+        assertThat(Calls.get(cluster.node(1), "huge", ALL).getPresence()).isEqualTo(Presence.NOT_FOUND);
     }
 
-    private static void plainValues() {
-        Calls.put(original.node(1), "plain", "for <html> & \"quotes\" = 'here' \u2028, é and 😀");
-        Calls.put(original.node(2), "plain, empty", "");
-        put(ByteString.copyFromUtf8("plain, binary"), BINARY);
-        put(BINARY, BINARY);
-        Calls.put(original.node(3), "deleted", "gone", "", ALL);
-        original.node(1)
+    private void plainValues() {
+        Calls.put(cluster.node(1), "dump/plain", "for <html> & \"quotes\" = 'here' \u2028, é and 😀");
+        Calls.put(cluster.node(2), "dump/plain, empty", "");
+        put(ByteString.copyFromUtf8("dump/plain, binary"), BINARY);
+        put(ByteString.copyFromUtf8("dump/").concat(BINARY), BINARY);
+        Calls.put(cluster.node(3), "dump/deleted", "gone", "", ALL);
+        cluster.node(1)
                 .replication()
                 .delete(DeleteRequest.newBuilder()
-                        .setKey("deleted")
+                        .setKey("dump/deleted")
                         .setConsistency(ALL)
                         .build());
-        siblings("siblings", "one", "two", "three");
+        siblings("dump/siblings", "one", "two", "three");
     }
 
-    private static void siblings(String key, String... values) {
-        String nothing = Calls.get(original.node(1), key, ALL).getContext();
+    private void siblings(String key, String... values) {
+        String nothing = Calls.get(cluster.node(1), key, ALL).getContext();
         for (int index = 0; index < values.length; index++) {
-            Calls.put(original.node(1 + index % 3), key, values[index], nothing, ALL);
+            Calls.put(cluster.node(1 + index % 3), key, values[index], nothing, ALL);
         }
     }
 
-    private static void put(ByteString key, ByteString value) {
-        original.node(1)
+    private void put(ByteString key, ByteString value) {
+        cluster.node(1)
                 .replication()
                 .put(PutRequest.newBuilder()
                         .setRawKey(key)
@@ -139,35 +128,36 @@ final class CopiedClusterTest {
                         .build());
     }
 
-    private static void dataTypes() {
-        update("key: 'counter' counter { add: 7 }");
-        update("key: 'counter, negative' counter { add: -9 }");
-        update("key: 'counter, largest' counter { add: 9223372036854775807 }");
-        update("key: 'counter, zero' counter { add: 5 }");
-        update("key: 'counter, zero' counter { add: -5 }");
-        update("key: 'set' set { add: '<é> & \"a\"' raw_add: " + BYTES + " }");
-        update("key: 'set, remove wins' remove_wins_set { add: '<é> & \"a\"' raw_add: " + BYTES + " }");
+    private void dataTypes() {
+        update("key: 'dump/counter' counter { add: 7 }");
+        update("key: 'dump/counter, negative' counter { add: -9 }");
+        update("key: 'dump/counter, largest' counter { add: 9223372036854775807 }");
+        update("key: 'dump/counter, zero' counter { add: 5 }");
+        update("key: 'dump/counter, zero' counter { add: -5 }");
+        update("key: 'dump/set' set { add: '<é> & \"a\"' raw_add: " + BYTES + " }");
+        update("key: 'dump/set, remove wins' remove_wins_set { add: '<é> & \"a\"' raw_add: " + BYTES + " }");
         for (int from = 0; from < 600; from += 200) {
             String elements = IntStream.range(from, from + 200)
                     .mapToObj("add: 'element %d' "::formatted)
                     .collect(Collectors.joining());
-            update("key: 'set, large' set { " + elements + "}");
+            update("key: 'dump/set, large' set { " + elements + "}");
         }
-        update("key: 'flag' flag { enable: true }");
-        update("key: 'flag, off' disable_wins_flag { disable: true }");
-        update("key: 'last write' last_write { raw_value: " + BYTES + " }");
-        update("key: 'map' map {" + fields(1) + "}");
-        update("key: 'map, nested' map {" + fields(2) + "fields { key: '<inside>' value { map {" + fields(3) + "}}}}");
+        update("key: 'dump/flag' flag { enable: true }");
+        update("key: 'dump/flag, off' disable_wins_flag { disable: true }");
+        update("key: 'dump/last write' last_write { raw_value: " + BYTES + " }");
+        update("key: 'dump/map' map {" + fields(1) + "}");
+        update("key: 'dump/map, nested' map {" + fields(2) + "fields { key: '<inside>' value { map {" + fields(3)
+                + "}}}}");
     }
 
     /** A key that has everything at once, and some that have two things. */
-    private static void mixed() {
-        siblings("mixed", "this", "that");
-        update("key: 'mixed' counter { add: 3 } set { add: 'element' } remove_wins_set { add: 'other element' }"
+    private void mixed() {
+        siblings("dump/mixed", "this", "that");
+        update("key: 'dump/mixed' counter { add: 3 } set { add: 'element' } remove_wins_set { add: 'other element' }"
                 + " flag { enable: true } disable_wins_flag { disable: true } last_write { raw_value: 'written' }"
                 + " map {" + fields(4) + "}");
-        Calls.put(original.node(1), "counter and value", "plain", "", ALL);
-        update("key: 'counter and value' counter { add: 1 }");
+        Calls.put(cluster.node(1), "dump/counter and value", "plain", "", ALL);
+        update("key: 'dump/counter and value' counter { add: 1 }");
     }
 
     /** The fields of a map: one with every type, and one with registers side by side. */
@@ -180,13 +170,14 @@ final class CopiedClusterTest {
                 + " register { siblings { value: 'newer' } siblings { value: 'older' } } } } ";
     }
 
-    private static void update(String update) {
-        Calls.update(original.node(1), update + " consistency: ALL");
+    private void update(String update) {
+        Calls.update(cluster.node(1), update + " consistency: ALL");
     }
 
     /** Dumps; the file. */
     private static Path dump(RunningNode node, String... options) throws IOException {
-        String[] words = Stream.concat(Stream.of("dump"), Stream.of(options)).toArray(String[]::new);
+        String[] words = Stream.concat(Stream.of("dump", "--prefix", "dump/"), Stream.of(options))
+                .toArray(String[]::new);
         return Files.writeString(Files.createTempFile(folder, "dump", ".jsonl"), Calls.command(node.endpoint(), words));
     }
 
@@ -194,7 +185,10 @@ final class CopiedClusterTest {
     private static Map<ByteString, Content> contents(RunningNode node) {
         Map<ByteString, Content> contents = new LinkedHashMap<>();
         var page = node.replication()
-                .scan(ScanRequest.newBuilder().setForm(Form.RAW).build());
+                .scan(ScanRequest.newBuilder()
+                        .setPrefix("dump/")
+                        .setForm(Form.RAW)
+                        .build());
         page.getEntriesList()
                 .forEach(entry -> contents.put(
                         entry.getRawKey(),
@@ -207,11 +201,11 @@ final class CopiedClusterTest {
         return contents;
     }
 
-    private static List<DumpEntry> scan(int maxPageBytes) throws CallFailed {
+    private List<DumpEntry> scan(int maxPageBytes) throws CallFailed {
         List<DumpEntry> entries = new ArrayList<>();
-        Endpoint endpoint = Endpoint.parse(original.node(2).endpoint());
+        Endpoint endpoint = Endpoint.parse(cluster.node(2).endpoint());
         try (Client client = new Client(List.of(endpoint), Duration.ofSeconds(10), Credentials.NONE)) {
-            ClusterScan scan = new ClusterScan(client, ALL, ByteString.EMPTY, 100, maxPageBytes);
+            ClusterScan scan = new ClusterScan(client, ALL, ByteString.copyFromUtf8("paged/"), 100, maxPageBytes);
             while (scan.hasNext()) {
                 entries.addAll(scan.nextPage());
             }

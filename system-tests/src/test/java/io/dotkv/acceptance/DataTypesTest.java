@@ -16,13 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /** Data types and siblings on three processes. */
 @Tag("acceptance")
-final class DataTypesTest {
+final class DataTypesTest extends OnSharedCluster {
     private static final int CLIENTS = 6;
     private static final int ROUNDS = Program.SOAK ? 50 : 15;
     private static final int WRITERS = 10;
     private static final int PUTS = Integer.getInteger("dotkv.rounds", Program.SOAK ? 1_000 : 200);
-
-    private final RunningCluster cluster = RunningCluster.shared();
 
     @Test
     void additionsThroughAllNodesAtOnceSumUpAndRetriesCountOnce() throws Exception {

@@ -9,18 +9,13 @@ import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("acceptance")
-final class DegradedClusterTest {
-    private final RunningCluster cluster = RunningCluster.shared();
-
+final class DegradedClusterTest extends OnSharedCluster {
     @Test
     void withOneNodeDownEverythingWorksAndWithTwoOnlyOneDoes() {
         RunningNode survivor = cluster.node(1);
@@ -87,17 +82,6 @@ final class DegradedClusterTest {
             assertThat(Calls.values(Calls.get(cluster.node(2), "key-" + index, Consistency.ONE)))
                     .containsExactly("value-" + index);
         }
-    }
-
-    @Test
-    void aSecondNodeWithATakenNameIsRefusedAndTheFirstGoesOn() throws IOException {
-        Path folder = Files.createDirectories(cluster.folder().resolve("impostor"));
-        try (RunningNode impostor = cluster.further("n1", folder).start()) {
-            assertThat(impostor.awaitEnd()).isNotZero();
-            assertThat(impostor.logTail()).contains("the name n1 is taken");
-        }
-        Calls.put(cluster.node(1), "still", "here");
-        assertThat(cluster.node(1).serves()).isTrue();
     }
 
     @Test

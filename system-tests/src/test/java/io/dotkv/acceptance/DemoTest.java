@@ -3,6 +3,7 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
+import io.dotkv.kernel.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -148,8 +149,10 @@ final class DemoTest {
     @Test
     @Tag("soak")
     void aClusterIsComparedWithTheFloor() throws Exception {
-        assertThat(run("bench --floor --workload mix50 --key-count 100 --warmup 0 --operations 500 --in-flight 16"
-                        + " --output json --endpoint " + RunningCluster.shared().endpoints()))
-                .contains("\"failures\":0", "\"ratioToFloor\":", "\"nodesCpuMicrosPerOperation\":");
+        try (RunningCluster cluster = new RunningCluster()) {
+            assertThat(run("bench --floor --workload mix50 --key-count 100 --warmup 0 --operations 500 --in-flight 16"
+                            + " --output json --endpoint " + cluster.endpoints()))
+                    .contains("\"failures\":0", "\"ratioToFloor\":", "\"nodesCpuMicrosPerOperation\":");
+        }
     }
 }

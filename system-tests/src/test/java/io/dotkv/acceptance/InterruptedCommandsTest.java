@@ -3,6 +3,7 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.launcher.Run;
+import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Entry;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
@@ -20,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Long commands that a person stops with Ctrl-C, which sends SIGINT, say what they have done, and end with 130. */
 @Tag("acceptance")
 final class InterruptedCommandsTest {
-    private static final int LINES = Program.SOAK ? 20_000 : 8_000;
+    /** More than are loaded before the signal comes. */
+    private static final int LINES = 100_000;
+
+    private static final Pattern FIRST_LINE_OF_RUN = Pattern.compile(" *0.000000 +\\d+ nodes?\\b.*");
 
     @TempDir
     private static Path folder;
@@ -65,25 +70,28 @@ final class InterruptedCommandsTest {
     @Test
     void aLoadSaysHowFarItCameAndWithWhichLineToGoOn() throws IOException {
         List<String> lines = IntStream.rangeClosed(1, LINES)
-                .mapToObj("line:%05d\tvalue"::formatted)
+                .mapToObj("line:%06d\tvalue"::formatted)
                 .toList();
         String file = Files.write(folder.resolve("lines.tsv"), lines).toString();
         String[] load = {"load", file, "--in-flight", "4", "--endpoint", node.endpoint()};
-        Stopped stopped = Stopped.at(_ -> keys("line:").size() >= 500, load);
+        Stopped stopped =
+                Stopped.at(_ -> Calls.get(node, "line:000200", Consistency.ONE).getValuesCount() > 0, load);
 
         int goOn = stopped.number("interrupted. The load is incomplete: continue with --from-line ([0-9]+)");
-        assertThat(goOn).isBetween(500, LINES);
+        assertThat(goOn).isBetween(190, LINES);
         int loaded = stopped.number("loaded +([0-9,]+)");
         Set<String> stored = keys("line:");
         assertThat(stored).as("what it says that it loaded").hasSizeGreaterThanOrEqualTo(loaded);
         assertThat(loaded).as("four at a time").isBetween(goOn - 1, goOn + 3);
         for (int line = 1; line < goOn; line++) {
-            assertThat(stored).contains("line:%05d".formatted(line));
+            assertThat(stored).contains("line:%06d".formatted(line));
         }
+        int shortened = goOn + 100;
+        Files.write(Path.of(file), lines.subList(0, shortened));
         List<String> rest = new ArrayList<>(List.of(load));
         rest.addAll(List.of("--from-line", Integer.toString(goOn)));
         assertThat(Run.of(rest.toArray(String[]::new)).exitCode()).isZero();
-        assertThat(keys("line:")).hasSize(LINES);
+        assertThat(keys("line:")).hasSize(shortened);
     }
 
     @Test
@@ -117,12 +125,11 @@ final class InterruptedCommandsTest {
 
     /** Whether a trace has begun a second time. */
     private static boolean hasTwoRuns(Path trace) {
-        try {
-            return Files.readString(trace, StandardCharsets.ISO_8859_1)
-                            .lines()
-                            .filter(line -> line.matches(" *0.000000 +\\d+ nodes?\\b.*"))
-                            .count()
-                    >= 2;
+        try (Stream<String> lines = Files.lines(trace, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(FIRST_LINE_OF_RUN.asMatchPredicate())
+                    .skip(1)
+                    .findAny()
+                    .isPresent();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * names, one more node and other partitions.
  */
 @Tag("acceptance")
+@Order(1)
 final class RestoreDrillTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int BULK_KEYS = 500;

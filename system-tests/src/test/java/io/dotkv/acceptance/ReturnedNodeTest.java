@@ -13,10 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** A node that was away takes writes the moment it serves again. */
 @Tag("acceptance")
-final class ReturnedNodeTest {
+final class ReturnedNodeTest extends OnSharedCluster {
     private static final int KEYS = Program.SOAK ? 5_000 : 1_000;
-
-    private final RunningCluster cluster = RunningCluster.shared();
 
     @Test
     void aLoadThroughItLeavesNoSiblingsAndARetryThroughItCountsOnce() {

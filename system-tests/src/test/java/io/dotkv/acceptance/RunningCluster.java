@@ -3,7 +3,6 @@ package io.dotkv.acceptance;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.dotkv.proto.cluster.v1.Health;
-import io.dotkv.proto.replication.v1.Consistency;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,12 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Nodes n1, n2, … that formed a cluster, in a folder of their own. */
 final class RunningCluster implements AutoCloseable {
-    private static @Nullable RunningCluster shared;
-
     private final Path folder;
     private final String[] membership;
     private final List<RunningNode> nodes = new ArrayList<>();
@@ -49,24 +45,6 @@ final class RunningCluster implements AutoCloseable {
             close();
             throw notInTime;
         }
-    }
-
-    /**
-     * Three nodes with default options, which all tests of this Java use one after the other. A test uses keys of its
-     * own, changes neither members nor settings, and does not close the cluster. It may leave nodes killed or paused:
-     * this call repairs them, so make it for each test, in a field that is not static.
-     */
-    static RunningCluster shared() {
-        if (shared == null) {
-            shared = new RunningCluster();
-            Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
-        }
-        RunningCluster cluster = shared;
-        cluster.repair();
-        for (RunningNode node : cluster.nodes) {
-            Calls.answered("a put at ALL", () -> Calls.put(node, "repaired", "yes", "", Consistency.ALL));
-        }
-        return cluster;
     }
 
     /** Where each node has its data, under its name. */

@@ -3,6 +3,7 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
+import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.Health;
@@ -124,6 +125,12 @@ final class RunningNode implements AutoCloseable {
 
     boolean sees(String member, Health health) {
         return sees(member).getHealth() == health;
+    }
+
+    /** Whether another process has answered it in the place of this member. */
+    boolean hasMetStrangerAs(String member) {
+        return cluster().getCluster(GetClusterRequest.getDefaultInstance()).getMismatchesList().stream()
+                .anyMatch(mismatch -> mismatch.getNode().equals(member));
     }
 
     /** SIGKILL. */

@@ -8,7 +8,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,28 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("acceptance")
 final class StartTest {
     private static final String KEY = "start";
-
-    @Test
-    void aProcessOnACopyOfARunningNodesFolderEndsWithASentenceAndHarmsNobody() throws IOException {
-        RunningCluster cluster = RunningCluster.shared();
-        put(cluster.node(1), "apples");
-        // A running node adds and deletes files.
-        cluster.node(1).pause();
-        copy(cluster.folder().resolve("n1"), cluster.folder().resolve("copy/n1"));
-        cluster.node(1).resume();
-        cluster.repair();
-
-        try (RunningNode copy = cluster.further("n1", cluster.folder().resolve("copy"))) {
-            assertThat(copy.start().awaitEnd()).isNotZero();
-
-            assertThat(copy.logTail()).contains("the name n1 is taken").contains("copies of one data folder");
-        }
-        for (RunningNode node : cluster.nodes()) {
-            assertThat(node.isAlive()).isTrue();
-            put(node, "pears of " + node.name());
-            assertThat(get(node)).isEqualTo("pears of " + node.name());
-        }
-    }
 
     @Test
     @Tag("soak")
@@ -73,19 +50,6 @@ final class StartTest {
         return Calls.answered(
                 "a get through " + node.name(),
                 () -> Calls.get(node, KEY, Consistency.QUORUM).getValues(0).getValue());
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : List.copyOf(files.toList())) {
-                Path target = to.resolve(from.relativize(file));
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(file, target);
-                }
-            }
-        }
     }
 
     @Test

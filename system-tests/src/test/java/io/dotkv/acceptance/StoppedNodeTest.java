@@ -23,10 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** A process that is stopped and goes on later finds calls in its sockets that nobody waits for any more. */
 @Tag("acceptance")
-final class StoppedNodeTest {
+final class StoppedNodeTest extends OnSharedCluster {
     private static final int PUTS = 40;
-
-    private final RunningCluster cluster = RunningCluster.shared();
 
     @Test
     void whatClientsGaveUpMeanwhileIsNeverDoneAndWhatTheyStillWaitForIs() throws Exception {

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scan, count, dump and load of strict keys, and the hints at the other key space. */
 @Tag("acceptance")
-final class StrictToolsTest {
-    private final RunningCluster cluster = RunningCluster.shared();
-
+final class StrictToolsTest extends OnSharedCluster {
     private Run run(int exitCode, String line) {
         Run run = Run.of((line + " -t 30s -e " + cluster.endpoints()).split(" "));
         assertThat(run.exitCode()).as("%s: %s%s", line, run.out(), run.err()).isEqualTo(exitCode);

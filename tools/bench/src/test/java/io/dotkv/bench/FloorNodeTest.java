@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;
 import io.dotkv.client.Route;
+import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.proto.replication.v1.Consistency;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +20,9 @@ class FloorNodeTest {
     @ParameterizedTest
     @CsvSource({"STREAM,QUORUM", "UNARY,QUORUM", "STREAM,ONE", "STREAM,ALL"})
     void theFloorServesEveryWorkload(Route.Path path, Consistency level) throws Exception {
-        List<Endpoint> endpoints = freeEndpoints();
+        List<Endpoint> endpoints = Stream.generate(() -> new Endpoint("127.0.0.1", Ports.free(1)))
+                .limit(3)
+                .toList();
         List<FloorNode> nodes = new ArrayList<>();
         try {
             for (Endpoint endpoint : endpoints) {
@@ -39,11 +40,11 @@ class FloorNodeTest {
                     100,
                     8,
                     Duration.ZERO,
-                    Duration.ofSeconds(20),
+                    Duration.ofMinutes(3),
                     2_000,
                     path,
                     level,
-                    Duration.ofSeconds(5));
+                    Duration.ofMinutes(1));
             try (Bench bench = new Bench(settings, endpoints, Credentials.NONE)) {
                 BenchResult result = bench.run(1, List.of(), Bench.Progress.UNTOLD);
                 assertThat(result.errors()).isEmpty();
@@ -54,15 +55,5 @@ class FloorNodeTest {
         } finally {
             nodes.forEach(FloorNode::close);
         }
-    }
-
-    private static List<Endpoint> freeEndpoints() throws IOException {
-        List<Endpoint> endpoints = new ArrayList<>();
-        for (int index = 0; index < 3; index++) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-                endpoints.add(new Endpoint("127.0.0.1", socket.getLocalPort()));
-            }
-        }
-        return endpoints;
     }
 }

@@ -1,4 +1,4 @@
-package io.dotkv.acceptance;
+package io.dotkv.kernel.testkit;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * of ports, and listens on the first to keep others out. The blocks are below the ports that the system gives to
  * clients.
  */
-final class Ports {
+public final class Ports {
     private static final int BLOCK = 400;
     private static final ServerSocket CLAIM = claim();
 
@@ -30,7 +30,7 @@ final class Ports {
     }
 
     /** The first of so many free ports in a row. */
-    static synchronized int free(int count) {
+    public static synchronized int free(int count) {
         for (int tries = 0; tries < BLOCK; tries++) {
             used = used + count < BLOCK ? used + count : count;
             int first = CLAIM.getLocalPort() + used - count + 1;

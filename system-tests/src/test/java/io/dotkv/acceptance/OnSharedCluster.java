@@ -1,0 +1,31 @@
+package io.dotkv.acceptance;
+
+import io.dotkv.proto.replication.v1.Consistency;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Tests that use the same three nodes, one class after the other. A test uses keys of its own, changes neither members
+ * nor settings, and does not close the cluster. It may leave nodes killed or paused: the next test repairs them.
+ */
+@ResourceLock("the shared cluster")
+@Order(0)
+abstract class OnSharedCluster {
+    private static @Nullable RunningCluster shared;
+
+    final RunningCluster cluster = repaired();
+
+    private static synchronized RunningCluster repaired() {
+        if (shared == null) {
+            shared = new RunningCluster();
+            Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
+        }
+        RunningCluster cluster = shared;
+        cluster.repair();
+        for (RunningNode node : cluster.nodes()) {
+            Calls.answered("a put at ALL", () -> Calls.put(node, "repaired", "yes", "", Consistency.ALL));
+        }
+        return cluster;
+    }
+}
