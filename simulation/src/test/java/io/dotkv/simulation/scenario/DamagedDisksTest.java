@@ -270,7 +270,6 @@ class DamagedDisksTest {
         assertAllIsEqualEverywhere(value);
     }
 
-    /** Scenario 26. */
     @Test
     void aValueThatHasChangedSilentlyIsKeptBesideTheOtherOneOnAllNodes() {
         start();
@@ -291,7 +290,6 @@ class DamagedDisksTest {
         assertAllIsEqualEverywhere(value, rotten);
     }
 
-    /** Scenario 26. */
     @Test
     void aRowThatHasVanishedSilentlyComesBackAsANewWrite() {
         start();

@@ -86,7 +86,6 @@ class FeedsTest {
         }
     }
 
-    /** Scenario 28. */
     @Test
     void aConsumerChangesTheNodeAfterEveryEventWhileReplicasAreReplacedAndLogsPruned() {
         assertThat(resume("n1", EVENTS)).isEmpty();

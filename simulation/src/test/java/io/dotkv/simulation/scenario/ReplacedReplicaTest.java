@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The partition of a key moves from A, B and C to A, B and D. The numbers are those of {@code docs/testing.md}. */
+/** The partition of a key moves from A, B and C to A, B and D. */
 class ReplacedReplicaTest {
     private final HeldRegister register = new HeldRegister();
     private final SimulatedCluster cluster =
@@ -81,7 +81,7 @@ class ReplacedReplicaTest {
     }
 
     @Test
-    void scenario14AWriteUnderTheOldPlacementIsJudgedByTheNewOne() {
+    void aWriteUnderTheOldPlacementIsJudgedByTheNewOne() {
         register.freeze(a.name());
         d.start();
         cluster.passUntil(() -> phase() == Phase.LEAVING);
@@ -101,12 +101,12 @@ class ReplacedReplicaTest {
         register.acceptStalePlacements();
         c.restart(disk -> {});
         cluster.pass(30 * SECOND);
-        assertThatThrownBy(this::scenario14AWriteUnderTheOldPlacementIsJudgedByTheNewOne)
+        assertThatThrownBy(this::aWriteUnderTheOldPlacementIsJudgedByTheNewOne)
                 .hasMessageContaining("QuorumsIntersect");
     }
 
     @Test
-    void scenario15AReaderWithAnOldPlacementWaitsForTheNewOne() {
+    void aReaderWithAnOldPlacementWaitsForTheNewOne() {
         untilDHasCopied();
         isolateC();
         register.release();
@@ -125,7 +125,7 @@ class ReplacedReplicaTest {
     }
 
     @Test
-    void scenario16WhatAMonotonicReadShowedAtTheOldReplicasStaysShownAtTheNewOnes() {
+    void whatAMonotonicReadShowedAtTheOldReplicasStaysShownAtTheNewOnes() {
         untilDHasCopied();
         cluster.cut(b.name(), a.name(), c.name());
         cluster.cut(c.name(), d.name());
@@ -136,7 +136,7 @@ class ReplacedReplicaTest {
     }
 
     @Test
-    void scenario17AnIsolatedLeaverAcknowledgesNothingAndItsWritesNeverAppear() {
+    void anIsolatedLeaverAcknowledgesNothingAndItsWritesNeverAppear() {
         isolateC();
         assertThat(cluster.await(c.at(QUORUM).beginPut(key, "at once"))).isInstanceOf(Result.Unknown.class);
         d.start();
@@ -150,7 +150,7 @@ class ReplacedReplicaTest {
     }
 
     @Test
-    void scenario18ANewReplicaThatLosesItsDiskCopiesAgainBeforeItVotes() {
+    void aNewReplicaThatLosesItsDiskCopiesAgainBeforeItVotes() {
         untilDHasCopied();
         cluster.await(a.admin().controlMoves(moves -> moves.paused(true), false));
         d.restart(SimulatedDisk::lose);
@@ -164,7 +164,7 @@ class ReplacedReplicaTest {
     }
 
     @Test
-    void scenario19AnOldDiskBringsNoDeletedValueBackWhenThePartitionReturnsToIt() {
+    void anOldDiskBringsNoDeletedValueBackWhenThePartitionReturnsToIt() {
         cluster.pass(SECOND);
         SimulatedDisk.Copy old = c.machine().disk().copy();
         untilDHasCopied();
@@ -179,7 +179,7 @@ class ReplacedReplicaTest {
     }
 
     @Test
-    void scenario31WithoutTheRegisterRequestsContinueAndNothingAdvances() {
+    void withoutTheRegisterRequestsContinueAndNothingAdvances() {
         untilDHasCopied();
         register.holdAll();
         a.restart(disk -> {});

@@ -114,7 +114,7 @@ class StrictKeysTest {
         });
     }
 
-    /** Scenario 30: a proposal that was never chosen arrives long after its key was deleted. */
+    /** A proposal that was never chosen arrives long after its key was deleted. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDeletedKeyLeavesNoRowAndDoesNotComeBack(boolean isAcceptorReplaced) {

@@ -216,7 +216,7 @@ class ActorRetirementTest {
         assertThat(ann.values("box")).containsExactly("pears");
     }
 
-    /** Scenario 5 for a whole actor: nothing of an actor that was retired while Cyd was away comes back. */
+    /** Nothing of an actor that was retired while Cyd was away comes back. */
     @Test
     void whoIsBehindAFloorGetsAFullAnswer() {
         Peer cyd = new Peer(3);
@@ -233,7 +233,7 @@ class ActorRetirementTest {
         assertThat(bob.values("cart")).isEmpty();
     }
 
-    /** Scenario 22: Ann's delete reached nobody but Bob's row, and Ann's disk is gone. Cyd has the value. */
+    /** Ann's delete reached nobody but Bob's row, and Ann's disk is gone. Cyd has the value. */
     private Peer losesADeletionThatBobShows() {
         Delta apples = ann.put("cart", "apples");
         bob.apply(apples);
@@ -274,7 +274,7 @@ class ActorRetirementTest {
         assertThat(cyd.values("cart")).containsExactly("apples");
     }
 
-    /** Scenario 19c: a disk comes back with an event that was discarded while another was in its place. */
+    /** A disk comes back with an event that was discarded while another was in its place. */
     @Test
     void anOutdatedDiskIsEmptiedSinceItWouldHideWhatWasAcknowledged() {
         Peer cyd = new Peer(3);

@@ -50,7 +50,6 @@ class MendingTest {
         }
     }
 
-    /** Scenario 25. */
     @Test
     void aRowThatIsUnreadableWhileAnotherReplicaLacksAWriteOfItIsRepairedFromThePeersAndNoDeleteSpreads() {
         everywhere(ann.put(CART, "apples"));

@@ -74,7 +74,7 @@ class RangeDigestsTest {
                         .hash());
     }
 
-    /** Scenario 26, the first half: clocks cannot see rot, digests do. */
+    /** Clocks cannot see rot, digests do. */
     @Test
     void aPayloadThatHasChangedSilentlyShowsInTheRangeAndInTheRowWhileClocksAreEqual() {
         fill(30);
@@ -88,7 +88,6 @@ class RangeDigestsTest {
         assertThat(differing(1)).containsExactly("key 013");
     }
 
-    /** Scenario 26, the second half. */
     @Test
     void aRowThatHasVanishedSilentlyShowsToo() {
         fill(30);
