@@ -218,7 +218,9 @@ public final class MoveFaults {
                                     rows.partition(),
                                     rows.answer(),
                                     rows.deltas().stream().skip(1).toList(),
-                                    rows.whole())
+                                    rows.whole(),
+                                    DotSet.EMPTY,
+                                    List.of())
                             : message));
         });
     }

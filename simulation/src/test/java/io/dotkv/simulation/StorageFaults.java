@@ -158,7 +158,12 @@ final class StorageFaults {
                     return storage.call(new Requests.Absorb(
                             message instanceof PullMessage.Rows rows
                                     ? new PullMessage.Rows(
-                                            rows.partition(), rows.answer(), rows.deltas(), rows.whole(), rows.base())
+                                            rows.partition(),
+                                            rows.answer(),
+                                            rows.deltas(),
+                                            rows.whole(),
+                                            rows.base(),
+                                            List.of())
                                     : message));
                 });
     }

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Files of a stopped storage of which a bit is flipped, and what becomes of them. */
 @Tag("integration")
 class StorageDamageTest {
+    private static final StorageDescription.Health GOOD = new StorageDescription.Health(0, 0, 0, false, "");
+
     private final Path folder;
     private final SeededRandom random = new SeededRandom(1);
 
@@ -87,7 +89,7 @@ class StorageDamageTest {
         byte[] value = fill(cart);
         ann.flipBitIn(Arrays.copyOfRange(value, 25_000, 25_100));
         ann.start();
-        assertThat(health(ann)).isEqualTo(StorageDescription.Health.GOOD);
+        assertThat(health(ann)).isEqualTo(GOOD);
         assertRefused(ann.storage().call(reading(cart)), Refusal.Reason.DAMAGED);
         assertThat(done(ann.storage().call(new Requests.Damaged()))).containsExactly(Key.of(cart));
         assertThat(health(ann)).isEqualTo(new StorageDescription.Health(1, 1, 0, true, ""));
@@ -108,7 +110,7 @@ class StorageDamageTest {
         ann.flipBitIn(Arrays.copyOfRange(value, 25_000, 25_100));
         ann.start();
         Requests.Digest digest =
-                new Requests.Digest(1, new PartitionId(2), DotSet.EMPTY, Bytes.EMPTY, List.of(), 1000, soon());
+                new Requests.Digest(1, new PartitionId(2), DotSet.EMPTY, Bytes.EMPTY, List.of(), 1000, 0, soon());
         assertRefused(ann.storage().call(digest), Refusal.Reason.DAMAGED);
         AssignmentAck assumed = ann.accepted().restart();
         assertThat(assumed.notVoting()).containsExactly(new PartitionId(2));
@@ -126,7 +128,7 @@ class StorageDamageTest {
             }
         }
         assertThat(folder.resolve("ann/engine.damaged-1")).isDirectory();
-        assertThat(health(ann)).isEqualTo(StorageDescription.Health.GOOD);
+        assertThat(health(ann)).isEqualTo(GOOD);
         ann.pull(ben);
         ann.pull(cyd);
         assertThat(ann.row(cart)).isEqualTo(ben.row(cart));

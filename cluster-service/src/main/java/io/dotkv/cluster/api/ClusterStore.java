@@ -2,8 +2,6 @@ package io.dotkv.cluster.api;
 
 import io.dotkv.kernel.Bytes;
 import java.io.IOException;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -37,21 +35,4 @@ public interface ClusterStore {
 
     /** Replaces a document; it is durable when this returns. */
     void save(Document document, Bytes content) throws IOException;
-
-    /** One that forgets with the process, for tests. */
-    static ClusterStore inMemory() {
-        return new ClusterStore() {
-            private final Map<Document, Bytes> documents = new EnumMap<>(Document.class);
-
-            @Override
-            public Optional<Saved> load(Document document) {
-                return Optional.ofNullable(documents.get(document)).map(content -> new Saved(content, false));
-            }
-
-            @Override
-            public void save(Document document, Bytes content) {
-                documents.put(document, content);
-            }
-        };
-    }
 }

@@ -67,11 +67,6 @@ public final class ClusterFormation {
         return promises;
     }
 
-    /** The cluster's id, empty while forming. */
-    public String clusterId() {
-        return formation.map(Formation::clusterId).orElse("");
-    }
-
     /** Takes agreed facts; a node that has others already must not ask. */
     public void take(Formation agreed) {
         formation = Optional.of(agreed);

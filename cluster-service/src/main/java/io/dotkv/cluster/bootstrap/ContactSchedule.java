@@ -8,7 +8,6 @@ import io.dotkv.cluster.membership.Now;
 import io.dotkv.cluster.membership.RandomChoice;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,11 +47,7 @@ final class ContactSchedule {
     }
 
     /** Where to go now. */
-    record Destinations(List<String> seeds, List<String> addresses) {
-        boolean isEmpty() {
-            return seeds.isEmpty() && addresses.isEmpty();
-        }
-    }
+    record Destinations(List<String> seeds, List<String> addresses) {}
 
     Destinations tick(MemberTable table, boolean formed, Now now) {
         Set<String> seeds = new TreeSet<>();
@@ -167,12 +162,5 @@ final class ContactSchedule {
                         && settings.forming().seeds().stream()
                                 .allMatch(seed ->
                                         answeredAt.getOrDefault(seed, Set.of()).contains(settings.self())));
-    }
-
-    /** For people: where nobody else has answered. */
-    List<String> unanswered() {
-        List<String> silent = new ArrayList<>(settings.forming().seeds());
-        silent.removeIf(answeredAt::containsKey);
-        return silent;
     }
 }

@@ -3,7 +3,6 @@ package io.dotkv.cluster.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -67,7 +66,7 @@ class BadInputTest {
     private ClusterServiceBlockingStub stub;
 
     BadInputTest() throws IOException {
-        node = new InProcessNode("solid", ADDRESS, List.of(), 1, ClusterStore.inMemory());
+        node = new InProcessNode("solid", ADDRESS, List.of(), 1, new MemoryClusterStore());
         stub = ClusterServiceGrpc.newBlockingStub(node.channel(ADDRESS));
     }
 

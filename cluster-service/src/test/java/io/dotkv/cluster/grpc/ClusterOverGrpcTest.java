@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.Cluster.AgreedBoot;
 import io.dotkv.cluster.api.Cluster.BootRequest;
-import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.kernel.NodeId;
@@ -53,7 +52,7 @@ class ClusterOverGrpcTest {
 
     private InProcessNode node(int index, int expect) throws Exception {
         InProcessNode node = new InProcessNode(
-                "n" + index, SEEDS.get(index - 1), expect == 1 ? List.of() : SEEDS, expect, ClusterStore.inMemory());
+                "n" + index, SEEDS.get(index - 1), expect == 1 ? List.of() : SEEDS, expect, new MemoryClusterStore());
         opened.add(node);
         return node;
     }
@@ -222,7 +221,7 @@ class ClusterOverGrpcTest {
         Until.isTrue(
                 "formed, and both know it",
                 () -> view(one).agreement().isPresent() && view(two).agreement().isPresent());
-        InProcessNode twin = new InProcessNode("n2", SEEDS.get(2), SEEDS, 2, ClusterStore.inMemory());
+        InProcessNode twin = new InProcessNode("n2", SEEDS.get(2), SEEDS, 2, new MemoryClusterStore());
         opened.add(twin);
         assertThat(twin.fatal().get(10, TimeUnit.SECONDS)).contains("the name n2 is taken");
         assertThat(two.fatal()).isNotDone();

@@ -5,7 +5,7 @@ import io.dotkv.cluster.api.ClusterPorts;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.cluster.local.LocalCluster;
-import io.dotkv.gossip.api.GenerationStore;
+import io.dotkv.cluster.local.SimulatedGenerationStore;
 import io.dotkv.gossip.api.GossipPorts;
 import io.dotkv.gossip.api.GossipSettings;
 import io.dotkv.gossip.grpc.GossipGrpcService;
@@ -47,7 +47,7 @@ final class InProcessNode implements AutoCloseable {
                 GossipSettings.defaults(name),
                 new GossipPorts(
                         new GrpcGossipTransport(peer -> channel(peer.address())),
-                        GenerationStore.inMemory(),
+                        new SimulatedGenerationStore(),
                         clock,
                         scheduler,
                         random.fork()));

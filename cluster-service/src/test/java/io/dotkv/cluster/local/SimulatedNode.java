@@ -46,7 +46,7 @@ public final class SimulatedNode {
     private final UnaryOperator<ClusterSettings> adjust;
     private final List<String> fatal = new ArrayList<>();
     private CopyableStore disk = new CopyableStore();
-    private GenerationStore generations = GenerationStore.inMemory();
+    private GenerationStore generations = new SimulatedGenerationStore();
     private @Nullable Life life;
 
     private record Life(
@@ -239,7 +239,7 @@ public final class SimulatedNode {
 
     void loseDisk() {
         disk = new CopyableStore();
-        generations = GenerationStore.inMemory();
+        generations = new SimulatedGenerationStore();
     }
 
     @Override

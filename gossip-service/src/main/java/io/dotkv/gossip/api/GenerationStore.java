@@ -12,21 +12,4 @@ public interface GenerationStore {
 
     /** Remembers the generation; it is durable when this returns. */
     void save(long generation) throws IOException;
-
-    /** One that forgets with the process: for tests, and for nodes without a disk whose clock is good. */
-    static GenerationStore inMemory() {
-        return new GenerationStore() {
-            private long last;
-
-            @Override
-            public long last() {
-                return last;
-            }
-
-            @Override
-            public void save(long generation) {
-                last = generation;
-            }
-        };
-    }
 }

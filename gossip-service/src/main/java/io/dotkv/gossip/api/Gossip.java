@@ -59,9 +59,4 @@ public interface Gossip {
      * @param self the node that the layer works for; its peers are the nodes of their names in the same cluster
      */
     CompletionStage<Void> setPeers(NodeIdentity self, List<Peer> peers);
-
-    /** The same for a layer that belongs to no cluster. It gossips with whoever is at the addresses. */
-    default CompletionStage<Void> setPeers(List<Peer> peers) {
-        return setPeers(NodeIdentity.UNKNOWN, peers);
-    }
 }

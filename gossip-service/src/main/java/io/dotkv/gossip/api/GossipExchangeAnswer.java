@@ -15,8 +15,6 @@ import java.util.List;
  *     answering node's clock; to send the same again is in vain
  */
 public record GossipExchangeAnswer(List<Rumour> rumours, Digest digest, boolean refused) {
-    /** Nothing to tell, nothing to compare. */
-    public static final GossipExchangeAnswer NOTHING = new GossipExchangeAnswer(List.of(), Digest.NOTHING, false);
 
     public GossipExchangeAnswer {
         rumours = List.copyOf(rumours);

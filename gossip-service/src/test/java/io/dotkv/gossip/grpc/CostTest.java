@@ -11,6 +11,7 @@ import io.dotkv.gossip.api.rumour.Rumour;
 import io.dotkv.gossip.api.rumour.Version;
 import io.dotkv.gossip.local.GossipNetwork;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.testkit.Soak;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -180,7 +181,8 @@ class CostTest {
         GossipExchange everything = new GossipExchange("somebody", rumours, Digest.NOTHING);
         for (Peer peer : network.peers()) {
             network.expectSuccess(network.node(peer.name()).exchange(everything));
-            network.expectSuccess(network.node(peer.name()).setPeers(List.of(new Peer("nobody", "nowhere"))));
+            network.expectSuccess(
+                    network.node(peer.name()).setPeers(NodeIdentity.UNKNOWN, List.of(new Peer("nobody", "nowhere"))));
         }
         network.time().runFor(60 * SECOND);
     }
@@ -214,7 +216,7 @@ class CostTest {
         network.listen("n1", "members", rumour -> heard.add(rumour.version()));
         network.time().runFor(SECOND);
         meter.begin();
-        network.expectSuccess(network.node("n0").setPeers(network.peers()));
+        network.expectSuccess(network.node("n0").setPeers(NodeIdentity.UNKNOWN, network.peers()));
         assertThat(network.time().runUntil(() -> heard.contains(newer.version()), 10 * SECOND))
                 .isTrue();
         return meter.sizeBytes;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.gossip.api.GenerationStore;
 import io.dotkv.gossip.api.Gossip;
 import io.dotkv.gossip.api.GossipFullException;
 import io.dotkv.gossip.api.GossipPorts;
@@ -12,8 +11,10 @@ import io.dotkv.gossip.api.GossipSettings;
 import io.dotkv.gossip.api.Peer;
 import io.dotkv.gossip.api.rumour.RumourSettings;
 import io.dotkv.gossip.local.LocalGossip;
+import io.dotkv.gossip.local.MemoryGenerationStore;
 import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.kernel.system.SystemClock;
@@ -79,7 +80,7 @@ class GossipOverGrpcTest {
                 settings,
                 new GossipPorts(
                         new GrpcGossipTransport(peer -> channel(peer.address())),
-                        GenerationStore.inMemory(),
+                        new MemoryGenerationStore(),
                         new SystemClock(),
                         scheduler,
                         new SeededRandom(settings.self().hashCode())));
@@ -114,7 +115,7 @@ class GossipOverGrpcTest {
     void whatIsPublishedRemotelyAtOneNodeIsHeardRemotelyAtAnother() throws Exception {
         start(GossipSettings.defaults("one"));
         start(GossipSettings.defaults("two"));
-        done(remote("one").setPeers(List.of(new Peer("two", "two"))));
+        done(remote("one").setPeers(NodeIdentity.UNKNOWN, List.of(new Peer("two", "two"))));
         assertThat(done(remote("one").peers())).containsExactly(new Peer("two", "two"));
         List<io.dotkv.gossip.api.rumour.Rumour> heard = new CopyOnWriteArrayList<>();
         try (Subscription subscription = remote("two").subscribe("topic", heard::add)) {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EpidemicTest {
+    private static final GossipExchangeAnswer NO_NEWS = new GossipExchangeAnswer(List.of(), Digest.NOTHING, false);
     private static final Peer BOB = new Peer("bob", "bob:1");
 
     private final Epidemic alice = epidemic("alice", 1_000);
@@ -100,7 +101,7 @@ class EpidemicTest {
         for (int round = 0; round < 100; round++) {
             for (Epidemic.Send send : alice.round()) {
                 sends += send.exchange().rumours().size();
-                alice.answered(send, GossipExchangeAnswer.NOTHING);
+                alice.answered(send, NO_NEWS);
             }
         }
         assertThat(sends).isEqualTo(HotRumours.sendLimit(11)).isEqualTo(14);
@@ -113,10 +114,10 @@ class EpidemicTest {
         for (int i = 0; i < 1_200; i++) {
             publish(alice, "topic", "s" + i, Bytes.EMPTY);
         }
-        alice.round().forEach(send -> alice.answered(send, GossipExchangeAnswer.NOTHING));
-        alice.answered(alice.compare().orElseThrow(), GossipExchangeAnswer.NOTHING);
+        alice.round().forEach(send -> alice.answered(send, NO_NEWS));
+        alice.answered(alice.compare().orElseThrow(), NO_NEWS);
         for (int round = 0; round < 5; round++) {
-            alice.round().forEach(send -> alice.answered(send, GossipExchangeAnswer.NOTHING));
+            alice.round().forEach(send -> alice.answered(send, NO_NEWS));
         }
         publish(alice, "topic", "fresh", Bytes.EMPTY);
         assertThat(alice.round())
@@ -134,7 +135,7 @@ class EpidemicTest {
         alice.setPeers(List.of(BOB));
         int rounds = 0;
         while (alice.isRestless() && rounds < 100) {
-            alice.round().forEach(send -> alice.answered(send, GossipExchangeAnswer.NOTHING));
+            alice.round().forEach(send -> alice.answered(send, NO_NEWS));
             rounds++;
         }
         assertThat(rounds).as("one to greet, the others to tell").isEqualTo(1 + HotRumours.sendLimit(2));
@@ -184,7 +185,7 @@ class EpidemicTest {
         bob.receive(telling(rumour("s", 5, "x")));
         Epidemic.Send send = alice.compare().orElseThrow();
         GossipExchangeAnswer answer = bob.receive(send.exchange());
-        assertThat(answer).isEqualTo(GossipExchangeAnswer.NOTHING);
+        assertThat(answer).isEqualTo(NO_NEWS);
         assertThat(alice.answered(send, answer)).isEmpty();
     }
 

@@ -9,6 +9,7 @@ import io.dotkv.gossip.api.GossipTransport;
 import io.dotkv.gossip.api.Peer;
 import io.dotkv.gossip.api.rumour.Rumour;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -78,13 +79,13 @@ public final class GossipNetwork {
     public void startStrangers(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             peers.add(new Peer("n" + i, "n" + i));
-            start("n" + i, GenerationStore.inMemory(), time);
+            start("n" + i, new MemoryGenerationStore(), time);
         }
     }
 
     /** Makes all nodes each other's peers, and lets them meet. */
     public void introduce() {
-        nodes.values().forEach(node -> expectSuccess(node.setPeers(peers)));
+        nodes.values().forEach(node -> expectSuccess(node.setPeers(NodeIdentity.UNKNOWN, peers)));
         time.runFor(2 * SECOND);
     }
 

@@ -3,7 +3,6 @@ package io.dotkv.gossip.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.gossip.api.GenerationStore;
 import io.dotkv.gossip.api.GossipExchange;
 import io.dotkv.gossip.api.GossipFullException;
 import io.dotkv.gossip.api.GossipSettings;
@@ -13,6 +12,7 @@ import io.dotkv.gossip.api.rumour.Digest;
 import io.dotkv.gossip.api.rumour.Rumour;
 import io.dotkv.gossip.api.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -136,11 +136,11 @@ class LapseTest {
     @Test
     void aNodeWhoseClockIsBehindKeepsASubjectForItselfAloneUntilItsClockGetsThere() throws IOException {
         network.startMany(4);
-        LocalGossip slow = network.start("slow", GenerationStore.inMemory(), behind(Duration.ofMinutes(5)));
-        network.expectSuccess(slow.setPeers(network.peers()));
+        LocalGossip slow = network.start("slow", new MemoryGenerationStore(), behind(Duration.ofMinutes(5)));
+        network.expectSuccess(slow.setPeers(NodeIdentity.UNKNOWN, network.peers()));
         List<Peer> all = new ArrayList<>(network.peers());
         all.add(new Peer("slow", "slow"));
-        network.expectSuccess(network.node("n0").setPeers(all));
+        network.expectSuccess(network.node("n0").setPeers(NodeIdentity.UNKNOWN, all));
         network.publish("n1", "topic", "s", Bytes.EMPTY, Duration.ofMinutes(1));
         time.runFor(90 * SECOND);
         Set<String> heardAfterIt = network.hearers("topic");

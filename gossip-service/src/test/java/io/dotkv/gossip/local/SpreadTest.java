@@ -10,6 +10,7 @@ import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.gossip.api.rumour.Rumour;
 import io.dotkv.gossip.api.rumour.Version;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -84,24 +85,24 @@ class SpreadTest {
             network.publish("n" + i % 4, "topic", "s" + i, Bytes.utf8("x".repeat(2_000)));
         }
         time.runFor(10 * SECOND);
-        LocalGossip fresh = network.start("fresh", GenerationStore.inMemory(), time);
+        LocalGossip fresh = network.start("fresh", new MemoryGenerationStore(), time);
         Set<String> subjects = new HashSet<>();
         var _ = fresh.subscribe("topic", rumour -> subjects.add(rumour.subject()));
-        network.expectSuccess(fresh.setPeers(network.peers()));
+        network.expectSuccess(fresh.setPeers(NodeIdentity.UNKNOWN, network.peers()));
         assertThat(time.runUntil(() -> subjects.size() == 500, SECOND)).isTrue();
     }
 
     @Test
     void aRestartedPublisherIsNeverIgnoredNotEvenWhenItsClockWentBack() throws IOException {
         network.startMany(3);
-        GenerationStore generations = GenerationStore.inMemory();
+        GenerationStore generations = new MemoryGenerationStore();
         generations.save(time.wallMillis() + 1_000_000);
         List<Long> seen = new ArrayList<>();
         var _ = network.node("n0")
                 .subscribe("topic", rumour -> seen.add(rumour.version().generation()));
         for (int life = 0; life < 3; life++) {
             LocalGossip publisher = network.start("publisher", generations, time);
-            network.expectSuccess(publisher.setPeers(network.peers()));
+            network.expectSuccess(publisher.setPeers(NodeIdentity.UNKNOWN, network.peers()));
             network.expectSuccess(publisher.publish("topic", "s", Bytes.utf8("life " + life)));
             time.runFor(2 * SECOND);
             publisher.close();

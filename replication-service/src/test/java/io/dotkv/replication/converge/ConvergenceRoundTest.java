@@ -10,6 +10,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.replication.FirstLayout;
 import io.dotkv.replication.api.ConvergenceGoal;
 import io.dotkv.replication.api.ConvergenceReport;
 import io.dotkv.replication.api.ConvergenceReport.Distance;
@@ -23,7 +24,7 @@ class ConvergenceRoundTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final Actor ACTOR = new Actor(1, 1);
-    private static final Layout LAYOUT = Layout.first(List.of(A, B), 2, 2);
+    private static final Layout LAYOUT = FirstLayout.of(List.of(A, B), 2, 2);
 
     @Test
     void theGoalIsReachedWhenEveryNodeHasTheUnionOfWhatAllHad() {

@@ -31,7 +31,9 @@ class CopyLimitTest {
                 new PartitionId(0),
                 7,
                 List.of(new Delta(Key.of("k"), List.of(leaf), DotSet.of(DOT), List.of())),
-                Optional.empty());
+                Optional.empty(),
+                DotSet.EMPTY,
+                List.of());
     }
 
     private long secondsFor(int messages) {

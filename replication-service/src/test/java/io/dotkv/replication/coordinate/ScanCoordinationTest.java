@@ -15,6 +15,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.replication.FirstLayout;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.coordinate.ScanEffect.Answer;
@@ -41,7 +42,7 @@ class ScanCoordinationTest {
     private static final List<NodeId> NODES = List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
     private static final PartitionId ONLY = new PartitionId(0);
     private static final Actor ACTOR = new Actor(1, 1);
-    private static final ScanTargets TARGETS = new ScanTargets(NODES, NODES, Layout.first(NODES, 1, 3));
+    private static final ScanTargets TARGETS = new ScanTargets(NODES, NODES, FirstLayout.of(NODES, 1, 3));
     private static final boolean[] ALL = {true, true, true};
 
     @Test
@@ -50,7 +51,7 @@ class ScanCoordinationTest {
         for (int node = 0; node < 5; node++) {
             five.add(new NodeId("n" + node));
         }
-        ScanTargets targets = new ScanTargets(five, five, Layout.first(five, 16, 3));
+        ScanTargets targets = new ScanTargets(five, five, FirstLayout.of(five, 16, 3));
         int[] lacking = new int[16];
         Arrays.fill(lacking, 2);
         List<Set<PartitionId>> shares =

@@ -45,16 +45,6 @@ public sealed interface PullMessage {
             deltas = List.copyOf(deltas);
             names = List.copyOf(names);
         }
-
-        /** Rows without names. */
-        public Rows(PartitionId partition, long answer, List<Delta> deltas, Optional<KeyRange> whole, DotSet base) {
-            this(partition, answer, deltas, whole, base, List.of());
-        }
-
-        /** Rows whose contexts have nothing in common. */
-        public Rows(PartitionId partition, long answer, List<Delta> deltas, Optional<KeyRange> whole) {
-            this(partition, answer, deltas, whole, DotSet.EMPTY, List.of());
-        }
     }
 
     /**

@@ -155,18 +155,6 @@ public final class Requests {
         public Digest {
             ends = List.copyOf(ends);
         }
-
-        /** Digests in which expired leaves count. */
-        public Digest(
-                long placement,
-                PartitionId partition,
-                DotSet common,
-                Bytes after,
-                List<Bytes> ends,
-                int rowsPerRange,
-                long deadlineNanos) {
-            this(placement, partition, common, after, ends, rowsPerRange, 0, deadlineNanos);
-        }
     }
 
     /**

@@ -80,8 +80,5 @@ public record StorageDescription(
      *     empty when there is no reason to think so
      */
     public record Health(
-            long rowsDamaged, long rowsFoundDamaged, long rowsMended, boolean isRebuiltAtStart, String possibleLoss) {
-        /** Nothing was found. */
-        public static final Health GOOD = new Health(0, 0, 0, false, "");
-    }
+            long rowsDamaged, long rowsFoundDamaged, long rowsMended, boolean isRebuiltAtStart, String possibleLoss) {}
 }

@@ -62,11 +62,6 @@ public final class StorageGrpcService implements BindableService {
     private final ProcessInfo facts;
     private final MemoryQuotas memory;
 
-    /** A service of a process that tells nothing of itself. */
-    public StorageGrpcService(Storage storage, ExchangePorts ports, ExchangeSettings settings) {
-        this(storage, ports, settings, ProcessInfo.UNKNOWN, MemoryQuotas.UNKNOWN);
-    }
-
     /**
      * @param facts what is told of the process beside its storage
      * @param memory how the process divides its memory

@@ -165,7 +165,7 @@ class ExchangeBoundsTest {
         private final List<Integer> callsPerMessage = new ArrayList<>();
 
         Counting(InProcess both) {
-            service = new StorageGrpcService(both.storage, both.ports(), both.settings);
+            service = InProcess.service(both.storage, both.ports(), both.settings);
         }
 
         @Override

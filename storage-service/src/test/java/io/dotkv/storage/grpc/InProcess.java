@@ -5,8 +5,11 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
+import io.dotkv.storage.grpc.exchange.MemoryQuotas;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -14,6 +17,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -74,7 +78,7 @@ final class InProcess implements AutoCloseable {
     }
 
     void startServer() {
-        startServer(new StorageGrpcService(storage, ports(), settings));
+        startServer(service(storage, ports(), settings));
     }
 
     void startServer(BindableService service) {
@@ -138,5 +142,11 @@ final class InProcess implements AutoCloseable {
         public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
             return super.schedule(command, 1, TimeUnit.DAYS);
         }
+    }
+
+    /** The service of a process that tells nothing of itself. */
+    static StorageGrpcService service(Storage storage, ExchangePorts ports, ExchangeSettings settings) {
+        return new StorageGrpcService(
+                storage, ports, settings, new ProcessInfo("", 0, new TreeMap<>()), new MemoryQuotas(0, 0, 0, 0, 0));
     }
 }

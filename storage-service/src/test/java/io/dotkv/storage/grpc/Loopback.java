@@ -54,7 +54,7 @@ final class Loopback implements AutoCloseable {
                 .bossEventLoopGroup(serverLoop)
                 .workerEventLoopGroup(serverLoop)
                 .directExecutor()
-                .addService(new StorageGrpcService(storage, ports(serverLoop), ExchangeSettings.defaults()))
+                .addService(InProcess.service(storage, ports(serverLoop), ExchangeSettings.defaults()))
                 .build()
                 .start();
     }

@@ -239,7 +239,8 @@ public final class Messages {
                                         .reduce(KEY, (left, right) -> left.compareTo(right) > 0 ? left : right)
                                         .bytes()),
                         Samples.dotSet(random)));
-        return new PullMessage.Rows(partition, random.nextLong(), List.copyOf(deltas.values()), whole);
+        return new PullMessage.Rows(
+                partition, random.nextLong(), List.copyOf(deltas.values()), whole, DotSet.EMPTY, List.of());
     }
 
     /** Rows as a storage sends them: contexts have a base in common, and leaves are events. */
@@ -253,7 +254,7 @@ public final class Messages {
             delta.leaves().forEach(leaf -> events.add(leaf.dot()));
             deltas.add(new Delta(delta.key(), delta.leaves(), delta.context().union(base), events));
         }
-        return new PullMessage.Rows(partition, rows.answer(), deltas, rows.whole(), base);
+        return new PullMessage.Rows(partition, rows.answer(), deltas, rows.whole(), base, List.of());
     }
 
     static RowPage page(RandomSource random) {

@@ -113,6 +113,7 @@ class UnaryTest {
                 Bytes.utf8("j"),
                 List.of(Bytes.utf8("k"), Bytes.EMPTY),
                 1000,
+                0,
                 both.in(SECOND));
         assertThat(both.remote.call(digest)).isCompletedWithValue(Outcome.done(digests));
         assertThat(both.storage.others.remove())

@@ -102,7 +102,7 @@ final class ModelPulls {
 
     private static PullMessage emptyRange(long answer, Bytes after, Optional<Bytes> upTo) {
         PullMessage.KeyRange nothing = new PullMessage.KeyRange(after, upTo, DotSet.EMPTY);
-        return new PullMessage.Rows(Peer.PARTITION, answer, List.of(), Optional.of(nothing));
+        return new PullMessage.Rows(Peer.PARTITION, answer, List.of(), Optional.of(nothing), DotSet.EMPTY, List.of());
     }
 
     /** A pull without any trouble. */
@@ -159,7 +159,9 @@ final class ModelPulls {
                     rows.partition(),
                     rows.answer(),
                     rows.deltas(),
-                    Optional.of(new PullMessage.KeyRange(range.after(), range.upTo(), DotSet.EMPTY)));
+                    Optional.of(new PullMessage.KeyRange(range.after(), range.upTo(), DotSet.EMPTY)),
+                    DotSet.EMPTY,
+                    List.of());
         }
         return message;
     }

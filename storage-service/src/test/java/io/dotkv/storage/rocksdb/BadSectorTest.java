@@ -95,7 +95,7 @@ class BadSectorTest {
     void aScrubFindsItAndTheNextStartIsTold() throws IOException {
         startWithBadSectors();
         Requests.Digest digest =
-                new Requests.Digest(1, new PartitionId(2), DotSet.EMPTY, Bytes.EMPTY, List.of(), 1000, soon());
+                new Requests.Digest(1, new PartitionId(2), DotSet.EMPTY, Bytes.EMPTY, List.of(), 1000, 0, soon());
 
         assertThat(refusal(ann.storage().call(digest)).reason()).isEqualTo(Refusal.Reason.DAMAGED);
 

@@ -30,13 +30,6 @@ public final class Layout {
         this.names.forEach((number, node) -> numbers.put(node, number));
     }
 
-    /** The first layout of a cluster whose members have the numbers from 1. */
-    public static Layout first(List<NodeId> members, int partitions, int replicas) {
-        Map<Integer, NodeId> names = new TreeMap<>();
-        members.forEach(node -> names.put(names.size() + 1, node));
-        return new Layout(NumberedLayout.first(members.size(), partitions, replicas), names);
-    }
-
     /** The placement number. */
     public long version() {
         return numbered.version();

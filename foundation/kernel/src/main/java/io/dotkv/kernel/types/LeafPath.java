@@ -43,9 +43,4 @@ record LeafPath(Place place, Bytes element) {
         }
         return Bytes.wrap(reader.readRaw(length));
     }
-
-    /** The bytes it was read from, when their numbers are written as shortly as possible. */
-    Bytes path() {
-        return place.type().hasElements() ? place.path(element) : place.path();
-    }
 }

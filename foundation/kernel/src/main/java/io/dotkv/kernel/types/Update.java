@@ -67,13 +67,9 @@ public record Update(List<Step> steps, long expiresMillis) {
      *
      * @param exported the row of the key, as the replica exports it
      * @param next the actor's next dot; each step takes one
+     * @param wallMillis by which leaves count as expired. The hybrid time can follow a clock that is ahead
      * @throws ImpossibleChangeException when a counter would overflow, or is not one
      */
-    public Draft draft(Key key, Row exported, Dot next, HybridTime time) throws ImpossibleChangeException {
-        return draft(key, exported, next, time, time.millis());
-    }
-
-    /** The same where leaves count as expired by this wall time. The hybrid time can follow a clock that is ahead. */
     public Draft draft(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
             throws ImpossibleChangeException {
         Draft draft = new Draft(key, exported, next, time);

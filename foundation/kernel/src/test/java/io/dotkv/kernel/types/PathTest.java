@@ -24,7 +24,7 @@ class PathTest {
     void pathsComeBackAsTheyWere() throws MalformedException {
         Seeds.run(5000, random -> {
             LeafPath path = draw(random);
-            assertThat(LeafPath.of(path.path())).isEqualTo(path);
+            assertThat(LeafPath.of(bytesOf(path))).isEqualTo(path);
         });
         assertThat(LeafPath.of(Bytes.EMPTY).place()).isEqualTo(Place.PLAIN);
     }
@@ -51,7 +51,7 @@ class PathTest {
     }
 
     private static boolean holds(Bytes path, LeafPath leaf) {
-        return Place.at(path).holds(leaf(leaf.path(), Bytes.EMPTY, 1));
+        return Place.at(path).holds(leaf(bytesOf(leaf), Bytes.EMPTY, 1));
     }
 
     @Test
@@ -60,7 +60,7 @@ class PathTest {
             byte[] bytes = almost(random);
             try {
                 LeafPath path = LeafPath.of(Bytes.wrap(bytes));
-                assertThat(LeafPath.of(path.path())).isEqualTo(path);
+                assertThat(LeafPath.of(bytesOf(path))).isEqualTo(path);
             } catch (MalformedException refused) {
                 assertThat(refused.getMessage()).hasSizeGreaterThan(5);
             }
@@ -73,9 +73,7 @@ class PathTest {
             List<Leaf> leaves = new ArrayList<>();
             int count = random.nextInt(5);
             for (int index = 1; index <= count; index++) {
-                Bytes path = random.nextInt(3) == 0
-                        ? Bytes.wrap(almost(random))
-                        : draw(random).path();
+                Bytes path = random.nextInt(3) == 0 ? Bytes.wrap(almost(random)) : bytesOf(draw(random));
                 leaves.add(leaf(path, Samples.bytes(random, random.nextInt(12)), index));
             }
             try {
@@ -138,7 +136,7 @@ class PathTest {
     private static byte[] almost(RandomSource random) {
         byte[] bytes = random.nextInt(2) == 0
                 ? new byte[random.nextInt(12)]
-                : draw(random).path().array().clone();
+                : bytesOf(draw(random)).array().clone();
         int changes = random.nextInt(4);
         for (int change = 0; change < changes && bytes.length > 0; change++) {
             bytes[random.nextInt(Math.min(20, bytes.length))] =
@@ -149,5 +147,11 @@ class PathTest {
 
     private static Leaf leaf(Bytes path, Bytes payload, int counter) {
         return new Leaf(new Dot(new Actor(1, 1), counter), path, HybridTime.ofMillis(1), payload);
+    }
+
+    private static Bytes bytesOf(LeafPath path) {
+        return path.place().type().hasElements()
+                ? path.place().path(path.element())
+                : path.place().path();
     }
 }

@@ -68,7 +68,7 @@ class SizesTest {
         Row row = Row.EMPTY;
         for (int node = 1; node <= replicas; node++) {
             Delta delta = new Update(List.of(step))
-                    .draft(KEY, Row.EMPTY, new Dot(new Actor(node, 1), BEFORE), HybridTime.ofMillis(1))
+                    .draft(KEY, Row.EMPTY, new Dot(new Actor(node, 1), BEFORE), HybridTime.ofMillis(1), 1)
                     .delta(DotSet.EMPTY);
             row = row.join(new Row(delta.leaves(), delta.context()));
         }

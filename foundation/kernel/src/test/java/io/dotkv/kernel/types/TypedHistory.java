@@ -135,7 +135,8 @@ final class TypedHistory {
     private static void checkAtOnce(Delta joined, Update update, Row before, HybridTime time) {
         Delta atOnce;
         try {
-            atOnce = update.draft(KEY, before, joined.events().getFirst(), time).delta(before.context());
+            atOnce = update.draft(KEY, before, joined.events().getFirst(), time, time.millis())
+                    .delta(before.context());
         } catch (ImpossibleChangeException e) {
             throw new AssertionError(e);
         }

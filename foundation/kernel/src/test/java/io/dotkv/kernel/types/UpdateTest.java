@@ -61,7 +61,7 @@ class UpdateTest {
         Row behind = after(Row.EMPTY, A, 1, first);
         Row ahead = after(behind, A, 2, first);
         Delta delta = new Update(List.of(other))
-                .draft(KEY, ahead, new Dot(A, 3), HybridTime.ofMillis(3))
+                .draft(KEY, ahead, new Dot(A, 3), HybridTime.ofMillis(3), 3)
                 .delta(behind.context());
         assertThat(behind.join(new Row(delta.leaves(), delta.context()))).isEqualTo(after(ahead, A, 3, other));
     }
@@ -71,7 +71,7 @@ class UpdateTest {
         Step count = new Step(COUNTER, new TypeChange.Increase(5));
         Row row = after(after(Row.EMPTY, B, 1, count), A, 1, count);
         Delta delta = new Update(List.of(count))
-                .draft(KEY, row, new Dot(A, 2), HybridTime.ofMillis(2))
+                .draft(KEY, row, new Dot(A, 2), HybridTime.ofMillis(2), 2)
                 .delta(DotSet.EMPTY);
         assertThat(delta.leaves()).extracting(Leaf::dot).containsExactly(new Dot(A, 2));
     }
@@ -175,7 +175,7 @@ class UpdateTest {
 
     private static Delta delta(Row row, Actor actor, long counter, Step... steps) throws ImpossibleChangeException {
         return new Update(List.of(steps))
-                .draft(KEY, row, new Dot(actor, counter), HybridTime.ofMillis(counter))
+                .draft(KEY, row, new Dot(actor, counter), HybridTime.ofMillis(counter), counter)
                 .delta(row.context());
     }
 

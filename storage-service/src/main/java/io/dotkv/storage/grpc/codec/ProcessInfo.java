@@ -1,7 +1,6 @@
 package io.dotkv.storage.grpc.codec;
 
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Information about the process of a storage.
@@ -10,6 +9,4 @@ import java.util.TreeMap;
  * @param format of the data that the program writes; 0 when it is not known
  * @param settings the options that are meant to be the same on all nodes, by name; can be a view of values that change
  */
-public record ProcessInfo(String version, int format, SortedMap<String, String> settings) {
-    public static final ProcessInfo UNKNOWN = new ProcessInfo("", 0, new TreeMap<>());
-}
+public record ProcessInfo(String version, int format, SortedMap<String, String> settings) {}

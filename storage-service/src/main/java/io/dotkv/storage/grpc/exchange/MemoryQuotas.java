@@ -12,8 +12,6 @@ import io.dotkv.proto.storage.v1.Memory;
  * @param network of it, for messages on their way
  */
 public record MemoryQuotas(long limit, long heap, long blockCache, long memtables, long network) {
-    /** Nothing is known. */
-    public static final MemoryQuotas UNKNOWN = new MemoryQuotas(0, 0, 0, 0, 0);
 
     public Memory message() {
         return Memory.newBuilder()

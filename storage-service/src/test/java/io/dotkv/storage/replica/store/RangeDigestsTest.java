@@ -39,7 +39,7 @@ class RangeDigestsTest {
 
     private Digests digest(Peer peer, DotSet common, int rowsPerRange, Bytes after, Bytes... ends) {
         Requests.Digest request =
-                new Requests.Digest(1, Peer.PARTITION, common, after, List.of(ends), rowsPerRange, Long.MAX_VALUE);
+                new Requests.Digest(1, Peer.PARTITION, common, after, List.of(ends), rowsPerRange, 0, Long.MAX_VALUE);
         return RangeDigests.of(peer.engine, peer.clock(), request, damaged::add);
     }
 
