@@ -172,18 +172,7 @@ public record ClusterState(
             changed.add(-(index + 1), member);
         }
         int next = Math.max(nextNumber, member.number() + 1);
-        return new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                next,
-                changed,
-                departures,
-                layout,
-                acceptors,
-                retirements,
-                moves,
-                access);
+        return with(next, changed, departures);
     }
 
     public ClusterState without(RegisteredMember member, DepartedMember.How how) {
@@ -193,20 +182,9 @@ public record ClusterState(
         DepartedMember departure = new DepartedMember(member.node(), member.number(), member.instance(), how);
         int index = Collections.binarySearch(gone, departure, Comparator.comparingInt(DepartedMember::number));
         gone.add(-(index + 1), departure);
-        ClusterState without = new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                rest,
-                gone,
-                layout,
-                acceptors,
-                retirements,
-                moves,
-                access);
+        ClusterState without = with(nextNumber, rest, gone);
         NumberedLayout left = layout.afterLoss(without.numbers()::get, without.boots(), without.ableToHold());
-        return left.equals(layout) ? without : without.copy(version + 1, left, acceptors, committed(), moves);
+        return left.equals(layout) ? without : without.copy(version + 1, left, acceptors, committed(), moves, access);
     }
 
     /**
@@ -255,8 +233,28 @@ public record ClusterState(
         return number -> boots.getOrDefault(number, Retirement.EVERY_BOOT - 1);
     }
 
+    private ClusterState with(int nextNumber, List<RegisteredMember> members, List<DepartedMember> departures) {
+        return new ClusterState(
+                version + 1,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                members,
+                departures,
+                layout,
+                acceptors,
+                retirements,
+                moves,
+                access);
+    }
+
     private ClusterState copy(
-            long version, NumberedLayout layout, Acceptors acceptors, Retirements retirements, MoveSettings moves) {
+            long version,
+            NumberedLayout layout,
+            Acceptors acceptors,
+            Retirements retirements,
+            MoveSettings moves,
+            AccessRecord access) {
         return new ClusterState(
                 version,
                 clusterId,
@@ -272,11 +270,11 @@ public record ClusterState(
     }
 
     ClusterState with(Acceptors newAcceptors) {
-        return copy(version + 1, layout, newAcceptors, retirements, moves);
+        return copy(version + 1, layout, newAcceptors, retirements, moves, access);
     }
 
     ClusterState with(NumberedLayout newLayout) {
-        return copy(version + 1, newLayout, acceptors, committed(), moves);
+        return copy(version + 1, newLayout, acceptors, committed(), moves, access);
     }
 
     /** The retirements that outlast a change of the layout: the others were promised by the replicas of this one. */
@@ -289,26 +287,15 @@ public record ClusterState(
     }
 
     ClusterState with(Retirements newRetirements) {
-        return copy(version + 1, layout.without(newRetirements.floors()), acceptors, newRetirements, moves);
+        return copy(version + 1, layout.without(newRetirements.floors()), acceptors, newRetirements, moves, access);
     }
 
     ClusterState with(MoveSettings newMoves) {
-        return copy(version + 1, layout, acceptors, retirements, newMoves);
+        return copy(version + 1, layout, acceptors, retirements, newMoves, access);
     }
 
     ClusterState with(AccessRecord newAccess) {
-        return new ClusterState(
-                version + 1,
-                clusterId,
-                clusterKey,
-                nextNumber,
-                members,
-                departures,
-                layout,
-                acceptors,
-                retirements,
-                moves,
-                newAccess);
+        return copy(version + 1, layout, acceptors, retirements, moves, newAccess);
     }
 
     /** Whether some member may keep writes for replicas on others. */

@@ -17,6 +17,7 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ActorDots;
 import io.dotkv.proto.storage.v1.Floor;
+import io.dotkv.wire.UnaryReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -247,6 +248,19 @@ public final class AlgebraCodec {
             throw new MalformedException("a time is too large: " + Long.toUnsignedString(millis) + " ms");
         }
         return millis;
+    }
+
+    /** Decodes each message. A value that refuses what it is made of makes the message malformed. */
+    static <M, T> List<T> decodeAll(List<M> messages, UnaryReply.Decode<M, T> one) throws MalformedException {
+        List<T> decoded = new ArrayList<>(messages.size());
+        try {
+            for (M message : messages) {
+                decoded.add(one.decode(message));
+            }
+        } catch (IllegalArgumentException e) {
+            throw malformed(e);
+        }
+        return decoded;
     }
 
     static MalformedException malformed(IllegalArgumentException e) {

@@ -114,11 +114,7 @@ public final class DamageCodec {
     }
 
     public static List<Key> decode(GetDamagedResponse message) throws MalformedException {
-        List<Key> keys = new ArrayList<>(message.getKeysCount());
-        for (ByteString key : message.getKeysList()) {
-            keys.add(AlgebraCodec.decodeKey(key));
-        }
-        return keys;
+        return AlgebraCodec.decodeAll(message.getKeysList(), AlgebraCodec::decodeKey);
     }
 
     public static MendRequest encode(Requests.Mend request) {

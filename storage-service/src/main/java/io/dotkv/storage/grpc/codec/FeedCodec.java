@@ -63,15 +63,14 @@ public final class FeedCodec {
     public static List<FeedPage> decode(GetChangesResponse response) throws MalformedException {
         List<FeedPage> pages = new ArrayList<>();
         for (ChangedRows page : response.getPagesList()) {
-            List<KeyChange> changes = new ArrayList<>();
-            for (ChangedRow row : page.getRowsList()) {
-                changes.add(new KeyChange(
-                        AlgebraCodec.decodeKey(row.getKey()),
-                        AlgebraCodec.decode(row.getRow()),
-                        row.hasDot() ? Optional.of(AlgebraCodec.decode(row.getDot())) : Optional.empty(),
-                        row.getWallMillis(),
-                        row.getExpiry()));
-            }
+            List<KeyChange> changes = AlgebraCodec.decodeAll(
+                    page.getRowsList(),
+                    row -> new KeyChange(
+                            AlgebraCodec.decodeKey(row.getKey()),
+                            AlgebraCodec.decode(row.getRow()),
+                            row.hasDot() ? Optional.of(AlgebraCodec.decode(row.getDot())) : Optional.empty(),
+                            row.getWallMillis(),
+                            row.getExpiry()));
             FeedPosition.decode(AlgebraCodec.decode(page.getPosition()))
                     .forEach((partition, position) ->
                             pages.add(new FeedPage(partition, page.getResync(), changes, position)));

@@ -8,7 +8,6 @@ import io.dotkv.proto.storage.v1.NextHintsResponse;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.HintPage.Hint;
 import io.dotkv.storage.api.Requests;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -63,14 +62,13 @@ public final class HintCodec {
     }
 
     public static HintPage decode(NextHintsResponse response) throws MalformedException {
-        List<Hint> hints = new ArrayList<>();
-        for (var hint : response.getHintsList()) {
-            hints.add(new Hint(
-                    hint.getId(),
-                    StorageRequestCodec.positive("node_number", hint.getNodeNumber()),
-                    AlgebraCodec.decode(hint.getDelta()),
-                    StorageRequestCodec.requestId(hint.getRequestId(), hint.getRequestIdBytes())));
-        }
+        List<Hint> hints = AlgebraCodec.decodeAll(
+                response.getHintsList(),
+                hint -> new Hint(
+                        hint.getId(),
+                        StorageRequestCodec.positive("node_number", hint.getNodeNumber()),
+                        AlgebraCodec.decode(hint.getDelta()),
+                        StorageRequestCodec.requestId(hint.getRequestId(), hint.getRequestIdBytes())));
         return new HintPage(hints, decode(response.getKeptList()));
     }
 

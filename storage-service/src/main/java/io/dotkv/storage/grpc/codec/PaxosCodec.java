@@ -1,6 +1,5 @@
 package io.dotkv.storage.grpc.codec;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -135,10 +134,7 @@ public final class PaxosCodec {
                 case KIND_NOT_SET -> throw new MalformedException("a part of a transaction does nothing");
             }
         }
-        List<PaxosReply.Promised> promises = new ArrayList<>();
-        for (PaxosResponse promise : message.getPromisesList()) {
-            promises.add(promised(promise));
-        }
+        List<PaxosReply.Promised> promises = AlgebraCodec.decodeAll(message.getPromisesList(), PaxosCodec::promised);
         TransactionId id = new TransactionId(
                 message.getClient(),
                 message.getSequence(),
@@ -236,10 +232,6 @@ public final class PaxosCodec {
     }
 
     public static List<Key> decode(TakeDueGroupsResponse message) throws MalformedException {
-        List<Key> due = new ArrayList<>();
-        for (ByteString key : message.getKeysList()) {
-            due.add(AlgebraCodec.decodeKey(key));
-        }
-        return due;
+        return AlgebraCodec.decodeAll(message.getKeysList(), AlgebraCodec::decodeKey);
     }
 }

@@ -49,11 +49,7 @@ public final class PullCodec {
     }
 
     public static List<PartitionClock> decode(GetClocksResponse response) throws MalformedException {
-        List<PartitionClock> clocks = new ArrayList<>(response.getClocksCount());
-        for (var clock : response.getClocksList()) {
-            clocks.add(decode(clock));
-        }
-        return List.copyOf(clocks);
+        return AlgebraCodec.decodeAll(response.getClocksList(), PullCodec::decode);
     }
 
     public static PullRequest encode(Requests.Pull request) {
@@ -114,16 +110,10 @@ public final class PullCodec {
     }
 
     private static List<PartitionClock.Promise> promises(List<Promise> promises) throws MalformedException {
-        List<PartitionClock.Promise> decoded = new ArrayList<>(promises.size());
-        for (Promise promise : promises) {
-            try {
-                decoded.add(new PartitionClock.Promise(
+        return AlgebraCodec.decodeAll(
+                promises,
+                promise -> new PartitionClock.Promise(
                         new Actor(promise.getNode(), promise.getBelow()), promise.getAttempt()));
-            } catch (IllegalArgumentException e) {
-                throw AlgebraCodec.malformed(e);
-            }
-        }
-        return decoded;
     }
 
     public static PartitionClock decode(io.dotkv.proto.storage.v1.PartitionClock clock) throws MalformedException {
@@ -265,10 +255,7 @@ public final class PullCodec {
         if (whole.isPresent() && !deltas.isEmpty()) {
             checkWithin(whole.get(), deltas.getFirst().key(), deltas.getLast().key());
         }
-        List<IdentifiedWrite> names = new ArrayList<>(rows.getNamesCount());
-        for (var message : rows.getNamesList()) {
-            names.add(decode(message));
-        }
+        List<IdentifiedWrite> names = AlgebraCodec.decodeAll(rows.getNamesList(), PullCodec::decode);
         return new PullMessage.Rows(
                 StorageRequestCodec.partition(rows.getPartition()), rows.getAnswer(), deltas, whole, base, names);
     }

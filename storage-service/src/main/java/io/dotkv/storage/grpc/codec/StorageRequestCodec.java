@@ -22,6 +22,7 @@ import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.ScanRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -254,11 +255,9 @@ public final class StorageRequestCodec {
 
     static List<ReleasedPartition> decode(List<io.dotkv.proto.storage.v1.ReleasedPartition> released)
             throws MalformedException {
-        List<ReleasedPartition> decoded = new ArrayList<>(released.size());
-        for (var each : released) {
-            decoded.add(new ReleasedPartition(partition(each.getPartition()), placement(each.getPlacement())));
-        }
-        return decoded;
+        return AlgebraCodec.decodeAll(
+                released,
+                each -> new ReleasedPartition(partition(each.getPartition()), placement(each.getPlacement())));
     }
 
     public static Set<PartitionId> partitions(List<Integer> numbers) throws MalformedException {
@@ -279,12 +278,8 @@ public final class StorageRequestCodec {
         }
     }
 
-    public static List<Integer> numbers(Iterable<PartitionId> partitions) {
-        List<Integer> numbers = new ArrayList<>();
-        for (PartitionId partition : partitions) {
-            numbers.add(partition.number());
-        }
-        return numbers;
+    public static List<Integer> numbers(Collection<PartitionId> partitions) {
+        return partitions.stream().map(PartitionId::number).toList();
     }
 
     public static long placement(long placement) throws MalformedException {

@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.codec;
 
+import com.google.common.base.Enums;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -27,7 +28,8 @@ final class StorageUpdateCodec {
 
     private static io.dotkv.proto.storage.v1.Step encode(Step step) {
         var message = io.dotkv.proto.storage.v1.Step.newBuilder()
-                .setType(encode(step.place().type()));
+                .setType(io.dotkv.proto.storage.v1.DataType.valueOf(
+                        step.place().type().name()));
         for (Bytes field : step.place().fields()) {
             message.addFields(AlgebraCodec.encode(field));
         }
@@ -51,12 +53,10 @@ final class StorageUpdateCodec {
             throw new MalformedException(
                     "an update has at most " + Update.MAX_STEPS + " steps, not " + update.getStepsCount());
         }
-        List<Step> steps = new ArrayList<>(update.getStepsCount());
         try {
-            for (var step : update.getStepsList()) {
-                steps.add(decode(step));
-            }
-            return new Update(steps, AlgebraCodec.millis(update.getExpiresMillis()));
+            return new Update(
+                    AlgebraCodec.decodeAll(update.getStepsList(), StorageUpdateCodec::decode),
+                    AlgebraCodec.millis(update.getExpiresMillis()));
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }
@@ -96,30 +96,10 @@ final class StorageUpdateCodec {
         };
     }
 
-    private static io.dotkv.proto.storage.v1.DataType encode(DataType type) {
-        return switch (type) {
-            case REGISTER -> io.dotkv.proto.storage.v1.DataType.REGISTER;
-            case LAST_WRITE -> io.dotkv.proto.storage.v1.DataType.LAST_WRITE;
-            case COUNTER -> io.dotkv.proto.storage.v1.DataType.COUNTER;
-            case ADD_WINS_SET -> io.dotkv.proto.storage.v1.DataType.ADD_WINS_SET;
-            case REMOVE_WINS_SET -> io.dotkv.proto.storage.v1.DataType.REMOVE_WINS_SET;
-            case ENABLE_WINS_FLAG -> io.dotkv.proto.storage.v1.DataType.ENABLE_WINS_FLAG;
-            case DISABLE_WINS_FLAG -> io.dotkv.proto.storage.v1.DataType.DISABLE_WINS_FLAG;
-            case MAP -> io.dotkv.proto.storage.v1.DataType.MAP;
-        };
-    }
-
+    /** Types have the same names on both sides. */
     private static DataType decode(io.dotkv.proto.storage.v1.DataType type) throws MalformedException {
-        return switch (type) {
-            case REGISTER -> DataType.REGISTER;
-            case LAST_WRITE -> DataType.LAST_WRITE;
-            case COUNTER -> DataType.COUNTER;
-            case ADD_WINS_SET -> DataType.ADD_WINS_SET;
-            case REMOVE_WINS_SET -> DataType.REMOVE_WINS_SET;
-            case ENABLE_WINS_FLAG -> DataType.ENABLE_WINS_FLAG;
-            case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
-            case MAP -> DataType.MAP;
-            case DATA_TYPE_UNSPECIFIED, UNRECOGNIZED -> throw new MalformedException("a step of an unknown data type");
-        };
+        return Enums.getIfPresent(DataType.class, type.name())
+                .toJavaUtil()
+                .orElseThrow(() -> new MalformedException("a step of an unknown data type"));
     }
 }
