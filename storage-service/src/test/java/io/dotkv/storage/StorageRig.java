@@ -26,13 +26,13 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ScriptedEngine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.storage.shard.ShardSettings;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.io.IOException;
@@ -174,7 +174,7 @@ public final class StorageRig implements AutoCloseable {
     /** Starts the storage, which knows nothing of its node yet. */
     public LocalStorage open() {
         ScriptedEngine scripted = new ScriptedEngine(RocksEngine.open(
-                new RocksSettings(folder.resolve("engine"), 8 << 20, 8 << 20, RocksSettings.Compression.LZ4)));
+                new EngineSettings(folder.resolve("engine"), 8 << 20, 8 << 20, EngineSettings.Compression.LZ4)));
         engine = scripted;
         LocalStorage opened = new LocalStorage(
                 around.apply(scripted),

@@ -15,13 +15,10 @@ import io.dotkv.cluster.local.ClusterRecovery;
 import io.dotkv.cluster.system.FileClusterStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.replica.store.PartitionStore;
-import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -108,17 +105,22 @@ public final class ClusterRecoverCommand extends ConsoleCommand {
     /** The clocks of those partitions that the folder has a replica of. */
     private Map<PartitionId, String> clocks(List<PartitionId> partitions) {
         Map<PartitionId, String> clocks = new TreeMap<>();
-        Path files = data.resolve("storage").resolve("rocksdb");
-        if (Files.exists(files.resolve("CURRENT"))) {
-            try (Engine engine = RocksEngine.open(RocksSettings.in(files))) {
-                partitions.stream()
-                        .map(PartitionStore::new)
-                        .filter(store -> store.replicaId(engine) != null)
-                        .forEach(store -> clocks.put(
-                                store.partition(), store.clock(engine).toString()));
-            } catch (EngineException unreadable) {
-                console.say("the clocks cannot be read: " + unreadable.getMessage());
-            }
+        Path storage = NodeSettings.storageIn(data);
+        try {
+            EngineProvider.all().stream()
+                    .flatMap(provider -> provider.openExisting(provider.placeIn(storage)).stream())
+                    .forEach(engine -> {
+                        try (engine) {
+                            partitions.stream()
+                                    .map(PartitionStore::new)
+                                    .filter(store -> store.replicaId(engine) != null)
+                                    .forEach(store -> clocks.put(
+                                            store.partition(),
+                                            store.clock(engine).toString()));
+                        }
+                    });
+        } catch (EngineException unreadable) {
+            console.say("the clocks cannot be read: " + unreadable.getMessage());
         }
         return clocks;
     }

@@ -1,7 +1,7 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.storage.api.provider.EngineProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +15,11 @@ import org.slf4j.LoggerFactory;
  */
 final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
-    private static final int FORMAT = 1;
 
     private final NodeSettings settings;
-    private final Path storage;
 
     private DataFolder(NodeSettings settings) {
         this.settings = settings;
-        this.storage = settings.data().resolve("storage");
     }
 
     /**
@@ -34,36 +31,30 @@ final class DataFolder {
     static void prepare(NodeSettings settings) throws IOException {
         FolderFormat.check(settings.data());
         DataFolder folder = new DataFolder(settings);
-        boolean isInMemory = settings.storage().engine() == NodeSettings.EngineKind.MEMORY;
         if (settings.runs(Service.STORAGE)) {
-            folder.checkEngine(isInMemory);
+            folder.checkEngine();
         }
         folder.makePrivate();
         FolderFormat.raise(settings);
-        if (settings.runs(Service.STORAGE) && isInMemory) {
-            new DurableFile(folder.memoryMark(), FORMAT).write(new byte[0]);
+    }
+
+    private void checkEngine() throws IOException {
+        EngineProvider chosen = settings.storage().engine();
+        for (EngineProvider other : EngineProvider.all()) {
+            if (!other.name().equals(chosen.name()) && other.owns(NodeSettings.storageIn(settings.data()))) {
+                throw belongsTo(other.name());
+            }
+        }
+        // Only a durable engine has an identity file beside it, also when its own files are lost.
+        if (!chosen.isDurable() && Files.exists(NodeSettings.identityIn(settings.data()))) {
+            throw belongsTo(EngineProvider.DEFAULT);
         }
     }
 
-    /** Is there when the node of the folder keeps its data in memory. */
-    private Path memoryMark() {
-        return storage.resolve("memory");
-    }
-
-    private void checkEngine(boolean isInMemory) throws IOException {
-        boolean isOnDisk =
-                Files.exists(NodeSettings.identityIn(settings.data())) || Files.exists(storage.resolve("rocksdb"));
-        if (isInMemory && isOnDisk) {
-            throw belongsTo(NodeSettings.EngineKind.ROCKSDB);
-        }
-        if (!isInMemory && Files.exists(memoryMark())) {
-            throw belongsTo(NodeSettings.EngineKind.MEMORY);
-        }
-    }
-
-    private IOException belongsTo(NodeSettings.EngineKind engine) {
+    private IOException belongsTo(String engine) {
         return new IOException("the data folder " + settings.data() + " belongs to a node with --engine " + engine
-                + ", and was to be used with --engine " + settings.storage().engine()
+                + ", and was to be used with --engine "
+                + settings.storage().engine().name()
                 + ". Nothing was changed. Start the node with --engine " + engine
                 + " (does DOTKV_ENGINE name another?), or give it another --data folder");
     }

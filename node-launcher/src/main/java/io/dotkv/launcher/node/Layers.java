@@ -24,15 +24,13 @@ import io.dotkv.server.LayerService;
 import io.dotkv.server.connection.FileLimits;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.StorageGrpcService;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
-import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.storage.system.ThreadWorkers;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
@@ -43,7 +41,6 @@ import io.dotkv.wire.identity.Identification;
 import io.grpc.BindableService;
 import io.grpc.Channel;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -154,21 +151,18 @@ final class Layers {
         return replication;
     }
 
-    private void buildStorage() {
+    private void buildStorage() throws IOException {
         NodeSettings.StorageChoice choice = settings.storage();
-        Path folder = settings.data().resolve("storage");
-        boolean inMemory = choice.engine() == NodeSettings.EngineKind.MEMORY;
-        Engine engine = inMemory
-                ? new MemoryEngine()
-                : RocksEngine.open(new RocksSettings(
-                        folder.resolve("rocksdb"),
+        Engine engine = choice.engine()
+                .open(new EngineSettings(
+                        choice.engine().placeIn(NodeSettings.storageIn(settings.data())),
                         settings.memory().blockCache(),
                         settings.memory().memtables(),
                         FileLimits.ofProcess().engineFiles(),
                         choice.compression()));
-        IdentityStore identity = inMemory
-                ? new MemoryIdentityStore()
-                : new FileIdentityStore(NodeSettings.identityIn(settings.data()), choice.acceptsCopy());
+        IdentityStore identity = engine.isDurable()
+                ? new FileIdentityStore(NodeSettings.identityIn(settings.data()), choice.acceptsCopy())
+                : new MemoryIdentityStore();
         storage = assembly.storage(
                 metrics.metered(engine),
                 identity,

@@ -193,9 +193,9 @@ final class Node {
                 settings.services().stream().sorted().map(Service::toString).collect(Collectors.joining(", ")),
                 settings.listen(),
                 settings.advertise(),
-                settings.storage().engine() == NodeSettings.EngineKind.MEMORY
-                        ? "memory"
-                        : settings.data().toAbsolutePath());
+                settings.storage().engine().isDurable()
+                        ? settings.data().toAbsolutePath()
+                        : settings.storage().engine().name());
         LOG.info("node {} may use {}", settings.name(), settings.memory());
         layers.start();
         ports.scheduler().execute(this::watchHealth);

@@ -8,9 +8,10 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.server.WireCompression;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.provider.EngineProvider;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.local.StorageSettings;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
 /** {@code dotkv node}: runs layers of one node until it is told to stop. */
 @Command(
         name = "node",
+        resourceBundle = "io.dotkv.launcher.node.EngineChoices",
         description = {
             "Runs a node with all layers, or some of them.",
             "Without options it is a single-node database that listens on localhost:3001 and stores its "
@@ -97,9 +99,9 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--engine",
             paramLabel = "ENGINE",
-            description = "Storage engine: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}. memory loses "
-                    + "all data when the process ends.")
-    private NodeSettings.EngineKind engine = NodeSettings.EngineKind.ROCKSDB;
+            completionCandidates = EngineChoices.class,
+            description = "Storage engine: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.${bundle:caveats}")
+    private String engine = EngineProvider.DEFAULT;
 
     @Option(
             names = "--durability",
@@ -114,7 +116,7 @@ public final class NodeCommand implements Callable<Integer> {
             paramLabel = "METHOD",
             defaultValue = "lz4",
             description = "Compression of data on disk: none, lz4, zstd. Default: ${DEFAULT-VALUE}.")
-    private RocksSettings.Compression compression = RocksSettings.Compression.LZ4;
+    private EngineSettings.Compression compression = EngineSettings.Compression.LZ4;
 
     @Option(
             names = "--wire-compression",
@@ -235,7 +237,12 @@ public final class NodeCommand implements Callable<Integer> {
                 layers.remote(),
                 layout.choice(running),
                 new NodeSettings.StorageChoice(
-                        engine, durability, compression, acceptCopy, maxSiblings, retain.retention()),
+                        EngineChoices.named(engine),
+                        durability,
+                        compression,
+                        acceptCopy,
+                        maxSiblings,
+                        retain.retention()),
                 new NodeSettings.RequestLimits(
                         maxValueBytes,
                         Duration.ofMillis(defaultDeadlineMillis),
@@ -271,7 +278,7 @@ public final class NodeCommand implements Callable<Integer> {
     private Optional<String> ownerOfData() {
         boolean isWholeMember =
                 layers.running().contains(Service.STORAGE) && layers.running().contains(Service.CLUSTER);
-        if (!isWholeMember || engine == NodeSettings.EngineKind.MEMORY) {
+        if (!isWholeMember || !EngineChoices.named(engine).isDurable()) {
             return Optional.empty();
         }
         try {

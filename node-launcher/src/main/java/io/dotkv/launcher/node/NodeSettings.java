@@ -11,10 +11,11 @@ import io.dotkv.server.WireCompression;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.feed.Retention;
+import io.dotkv.storage.api.provider.EngineProvider;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.grpc.exchange.MemoryQuotas;
 import io.dotkv.storage.local.StorageSettings;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.metrics.MetricsSettings;
@@ -78,16 +79,21 @@ record NodeSettings(
         seeds = List.copyOf(seeds);
     }
 
+    /** The folder of the storage layer in a data folder. */
+    static Path storageIn(Path data) {
+        return data.resolve("storage");
+    }
+
     /** The file in a data folder that tells whose storage it holds. */
     static Path identityIn(Path data) {
-        return data.resolve("storage").resolve("identity");
+        return storageIn(data).resolve("identity");
     }
 
     /** What the process tells of itself, so that operators see where nodes differ. */
     ProcessInfo facts(LiveSettings current) {
         String version = NodeSettings.class.getPackage().getImplementationVersion();
         SortedMap<String, String> shared = new TreeMap<>();
-        shared.put("engine", storage.engine().toString());
+        shared.put("engine", storage.engine().name());
         shared.put("durability", storage.durability().name().toLowerCase(Locale.ROOT));
         shared.put("compression", storage.compression().name().toLowerCase(Locale.ROOT));
         shared.put("max-siblings", Integer.toString(storage.maxSiblings()));
@@ -171,17 +177,6 @@ record NodeSettings(
      */
     record LayoutChoice(int partitions, int replicas, MemberRole role, ReplicationSettings.Moves moves) {}
 
-    /** Whether the storage keeps its data on disk or in memory. */
-    enum EngineKind {
-        ROCKSDB,
-        MEMORY;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
     /**
      * How the storage works.
      *
@@ -189,9 +184,9 @@ record NodeSettings(
      * @param maxSiblings how many concurrent values a key may have
      */
     record StorageChoice(
-            EngineKind engine,
+            EngineProvider engine,
             StorageSettings.Durability durability,
-            RocksSettings.Compression compression,
+            EngineSettings.Compression compression,
             boolean acceptsCopy,
             int maxSiblings,
             Retention retention) {}

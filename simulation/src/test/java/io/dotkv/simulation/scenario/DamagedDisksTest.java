@@ -38,8 +38,8 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -101,8 +101,8 @@ class DamagedDisksTest {
     private final class OnRocksDb implements FaultHooks {
         @Override
         public Engine engine(NodeId node, Engine simulated) {
-            Engine engine = RocksEngine.open(new RocksSettings(
-                    folder.resolve(node.name()).resolve("engine"), 8 << 20, 8 << 20, RocksSettings.Compression.NONE));
+            Engine engine = RocksEngine.open(new EngineSettings(
+                    folder.resolve(node.name()).resolve("engine"), 8 << 20, 8 << 20, EngineSettings.Compression.NONE));
             engines.put(node, engine);
             return engine;
         }

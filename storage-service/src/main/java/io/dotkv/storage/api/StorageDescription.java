@@ -7,7 +7,7 @@ import java.util.SortedMap;
  * A description of a storage and its contents, for operators. Names are empty and numbers 0 before it was told who it
  * is.
  *
- * @param engine {@code rocksdb} or {@code memory}
+ * @param engine the name of its engine
  * @param durability {@code sync} or {@code periodic}
  * @param peers how far other replicas are behind this storage
  * @param siblings what happened with siblings here since the start

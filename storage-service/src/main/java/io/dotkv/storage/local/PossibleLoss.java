@@ -21,15 +21,14 @@ final class PossibleLoss {
     private int incomplete;
 
     PossibleLoss(Engine engine) {
-        this.inMemory = engine.name().equals("memory");
+        this.inMemory = !engine.isDurable();
     }
 
     /** What was found at a start. */
     enum Cause {
         EMPTY("The disk of node %s is empty, and the node had data before"),
-        FILES_LOST("The RocksDB files of node %s are missing, but its identity file is there"),
-        OLDER_FILES(
-                "The RocksDB files of node %s are older than its identity file: they were restored from a " + "copy"),
+        FILES_LOST("The engine's files of node %s are missing, but its identity file is there"),
+        OLDER_FILES("The engine's files of node %s are older than its identity file: they were restored from a copy"),
         COPY(
                 "The data of node %s is a copy. If it was copied while the node was stopped, and is the newest there is, start the"
                         + " node once with --accept-copy"),

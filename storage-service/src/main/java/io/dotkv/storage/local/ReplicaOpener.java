@@ -175,7 +175,7 @@ final class ReplicaOpener {
      * has.
      */
     private int othersToAsk(HeldPartition partition) {
-        return engine.name().equals("memory") && !partition.joining()
+        return !engine.isDurable() && !partition.joining()
                 ? partition.donors().nodes().size()
                 : 0;
     }

@@ -4,6 +4,8 @@ import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.EngineStatistic;
+import io.dotkv.storage.api.provider.EngineSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * at the first damaged record of the log, so the recovered state is a prefix of what was written.
  */
 public final class RocksEngine implements Engine {
+    static final String NAME = "rocksdb";
+
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
     private static final long CLOSE_MILLIS = 10_000;
 
@@ -58,7 +62,7 @@ public final class RocksEngine implements Engine {
      * @throws EngineException when another process has it open, its files are damaged, or RocksDB's library cannot be
      *     loaded
      */
-    public static RocksEngine open(RocksSettings settings) {
+    public static RocksEngine open(EngineSettings settings) {
         RocksLibrary.load(settings.directory().resolveSibling("native"));
         RocksResources resources = RocksResources.of(settings);
         try {
@@ -78,7 +82,12 @@ public final class RocksEngine implements Engine {
 
     @Override
     public String name() {
-        return "rocksdb";
+        return NAME;
+    }
+
+    @Override
+    public boolean isDurable() {
+        return true;
     }
 
     /** Something that RocksDB does. */
@@ -196,8 +205,8 @@ public final class RocksEngine implements Engine {
         return call("look at", () -> db.getLongProperty("rocksdb.is-write-stopped")) != 0;
     }
 
-    /** The levels, stalls and memory. */
-    public RocksStatistics statistics() {
+    @Override
+    public List<EngineStatistic> statistics() {
         return call("read statistics", () -> RocksStatistics.of(db));
     }
 

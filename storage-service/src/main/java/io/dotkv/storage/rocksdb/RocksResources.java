@@ -1,6 +1,7 @@
 package io.dotkv.storage.rocksdb;
 
 import com.google.common.math.LongMath;
+import io.dotkv.storage.api.provider.EngineSettings;
 import java.math.RoundingMode;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -28,7 +29,7 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
     /** Data that is read once, as by a scan, does not displace filters and indexes from this share of the cache. */
     private static final double HIGH_PRIORITY_SHARE = 0.5;
 
-    static RocksResources of(RocksSettings settings) {
+    static RocksResources of(EngineSettings settings) {
         // Memtables are charged to the cache, so that one number bounds both; it must have room for them beside the
         // blocks.
         long cacheBytes = settings.blockCacheBytes() + settings.memtableBytes();
@@ -79,7 +80,7 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
         return 25 * options.targetFileSizeBase();
     }
 
-    private static CompressionType typeOf(RocksSettings.Compression compression) {
+    private static CompressionType typeOf(EngineSettings.Compression compression) {
         return switch (compression) {
             case NONE -> CompressionType.NO_COMPRESSION;
             case LZ4 -> CompressionType.LZ4_COMPRESSION;

@@ -1,37 +1,59 @@
 package io.dotkv.storage.rocksdb;
 
+import static io.dotkv.storage.api.engine.EngineStatistic.counter;
+import static io.dotkv.storage.api.engine.EngineStatistic.gauge;
+import static io.dotkv.storage.api.engine.EngineStatistic.gauges;
+
+import io.dotkv.storage.api.engine.EngineStatistic;
 import java.util.List;
 import java.util.Objects;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
  * What RocksDB counts in any case. Its optional statistics stay off, because each read and write would pay for them.
- *
- * @param levels from level 0 on
- * @param stallMicros how long writes were delayed or stopped since the start
- * @param cacheBytes what the block cache holds; memtables are charged to it
  */
-public record RocksStatistics(
-        List<Level> levels,
-        long pendingCompactionBytes,
-        long stallMicros,
-        long memtableBytes,
-        long cacheBytes,
-        long cacheLimitBytes) {
-    /** The files of one level. */
-    public record Level(int files, long bytes) {}
+final class RocksStatistics {
+    private RocksStatistics() {}
 
-    static RocksStatistics of(RocksDB db) throws RocksDBException {
-        return new RocksStatistics(
-                db.getColumnFamilyMetaData().levels().stream()
-                        .map(level -> new Level(level.files().size(), level.size()))
-                        .toList(),
-                db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"),
-                Long.parseLong(Objects.requireNonNull(
-                        db.getMapProperty("rocksdb.dbstats").get("db.user_write_stall_micros"))),
-                db.getLongProperty("rocksdb.cur-size-all-mem-tables"),
-                db.getLongProperty("rocksdb.block-cache-usage"),
-                db.getLongProperty("rocksdb.block-cache-capacity"));
+    static List<EngineStatistic> of(RocksDB db) throws RocksDBException {
+        List<LevelMetaData> levels = db.getColumnFamilyMetaData().levels();
+        String stallMicros =
+                Objects.requireNonNull(db.getMapProperty("rocksdb.dbstats").get("db.user_write_stall_micros"));
+        return List.of(
+                gauges(
+                        "level.files",
+                        "",
+                        "Files in a level.",
+                        "level",
+                        levels.stream().mapToDouble(level -> level.files().size())),
+                gauges(
+                        "level.size",
+                        "By",
+                        "Size of a level.",
+                        "level",
+                        levels.stream().mapToDouble(LevelMetaData::size)),
+                gauge(
+                        "compaction.pending",
+                        "By",
+                        "Estimate of what compactions have to rewrite.",
+                        number(db, "estimate-pending-compaction-bytes")),
+                counter(
+                        "stall",
+                        "s",
+                        "Time for which writes were delayed or stopped.",
+                        Long.parseLong(stallMicros) / 1e6),
+                gauge("memtable.size", "By", "Size of the memtables.", number(db, "cur-size-all-mem-tables")),
+                gauge(
+                        "cache.size",
+                        "By",
+                        "Size of the block cache, with the memtables.",
+                        number(db, "block-cache-usage")),
+                gauge("cache.limit", "By", "Capacity of the block cache.", number(db, "block-cache-capacity")));
+    }
+
+    private static double number(RocksDB db, String property) throws RocksDBException {
+        return (double) db.getLongProperty("rocksdb." + property);
     }
 }

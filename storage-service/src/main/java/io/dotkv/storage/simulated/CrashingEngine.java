@@ -90,6 +90,11 @@ public final class CrashingEngine extends ForwardingEngine {
     }
 
     @Override
+    public boolean isDurable() {
+        return true;
+    }
+
+    @Override
     public byte @Nullable [] get(byte[] key) {
         reads++;
         return now.get(key);

@@ -20,13 +20,13 @@ import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ final class EqualReplicasBenchmark {
         int partitions = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 256;
         int pulls = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 2000;
         LocalStorage storage = new LocalStorage(
-                RocksEngine.open(RocksSettings.in(Files.createTempDirectory("equal-replicas"))),
+                RocksEngine.open(EngineSettings.in(Files.createTempDirectory("equal-replicas"))),
                 new MemoryIdentityStore(),
                 StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
                 new StoragePorts(new SystemClock(), new SeededRandom(1), "boot", new ThreadWorkers(), failure -> {}));

@@ -17,11 +17,11 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class ReplicaBenchmark {
     private final long[][] counters = new long[PARTITIONS][4];
 
     private ReplicaBenchmark() throws Exception {
-        engine = RocksEngine.open(RocksSettings.in(Files.createTempDirectory("replica")));
+        engine = RocksEngine.open(EngineSettings.in(Files.createTempDirectory("replica")));
         Engine.Batch batch = new Engine.Batch();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             replicas.add(new ReplicaStart(

@@ -18,10 +18,10 @@ import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ class ReplicaReadersTest {
     @MethodSource("changes")
     void everyReadPairsARowWithTheClockThatBelongsToIt(Staging change) throws Exception {
         hammer(new MemoryEngine(), 20_000, change);
-        try (Engine engine = RocksEngine.open(RocksSettings.in(folder.resolve("engine")))) {
+        try (Engine engine = RocksEngine.open(EngineSettings.in(folder.resolve("engine")))) {
             hammer(engine, 5_000, change);
         }
     }

@@ -20,6 +20,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.VoteMark;
 import java.io.IOException;
@@ -117,7 +118,7 @@ class BadSectorTest {
 
     @Test
     void aRebuildLeavesOutTheUnreadablePartitionAndCopiesTheOthers() throws IOException, RocksDBException {
-        RocksSettings settings = RocksSettings.in(directory);
+        EngineSettings settings = EngineSettings.in(directory);
         EngineKeys bad = new EngineKeys(new PartitionId(0));
         EngineKeys good = new EngineKeys(new PartitionId(1));
         for (EngineKeys keys : List.of(bad, good)) {
@@ -135,7 +136,7 @@ class BadSectorTest {
             new RocksRebuild(resources.options(), directory).copyFrom(from);
         }
 
-        try (Engine rebuilt = RocksEngine.open(RocksSettings.in(directory.resolveSibling("engine.rebuilt")))) {
+        try (Engine rebuilt = RocksEngine.open(EngineSettings.in(directory.resolveSibling("engine.rebuilt")))) {
             assertThat(rebuilt.get(bad.row(Key.of(CART)))).isNull();
             assertThat(rebuilt.get(bad.catchingUp())).isEqualTo(VoteMark.leftOut());
             assertThat(rebuilt.get(good.row(Key.of(CART)))).isNotNull();

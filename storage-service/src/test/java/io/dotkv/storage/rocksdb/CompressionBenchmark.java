@@ -3,6 +3,7 @@ package io.dotkv.storage.rocksdb;
 import com.sun.management.OperatingSystemMXBean;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,9 +21,9 @@ final class CompressionBenchmark {
         long bytes = (arguments.length > 0 ? Long.parseLong(arguments[0]) : 100) << 20;
         boolean json = arguments.length < 2 || arguments[1].equals("json");
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        for (RocksSettings.Compression compression : RocksSettings.Compression.values()) {
+        for (EngineSettings.Compression compression : EngineSettings.Compression.values()) {
             Path folder = Files.createTempDirectory("compression");
-            RocksSettings settings = new RocksSettings(folder, 16 << 20, 16 << 20, compression);
+            EngineSettings settings = new EngineSettings(folder, 16 << 20, 16 << 20, compression);
             SeededRandom random = new SeededRandom(1);
             long before = system.getProcessCpuTime();
             long written = 0;

@@ -3,6 +3,7 @@ package io.dotkv.storage.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,10 +28,10 @@ class GetCostTest {
     private static final int GETS = 2_000;
 
     private final SplittableRandom random = new SplittableRandom(1);
-    private final RocksSettings settings;
+    private final EngineSettings settings;
 
     GetCostTest(@TempDir Path folder) {
-        settings = new RocksSettings(folder.resolve("engine"), 38 << 20, 42 << 20, RocksSettings.Compression.LZ4);
+        settings = new EngineSettings(folder.resolve("engine"), 38 << 20, 42 << 20, EngineSettings.Compression.LZ4);
         RocksLibrary.load(folder.resolve("native"));
     }
 

@@ -9,6 +9,7 @@ import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.provider.EngineSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -34,7 +35,7 @@ class RocksEngineTest extends EngineContract {
 
     @Override
     protected Engine open() {
-        Engine engine = RocksEngine.open(RocksSettings.in(folder.resolve("engine")));
+        Engine engine = RocksEngine.open(EngineSettings.in(folder.resolve("engine")));
         opened.add(engine);
         return engine;
     }
@@ -51,8 +52,8 @@ class RocksEngineTest extends EngineContract {
 
     @Test
     void aStopOfAllWritesIsKnownWhileItLastsAndMemtablesNeverTakeMoreThanTheirShare() throws Exception {
-        RocksSettings small =
-                new RocksSettings(folder.resolve("small"), 1 << 20, 1 << 20, RocksSettings.Compression.NONE);
+        EngineSettings small =
+                new EngineSettings(folder.resolve("small"), 1 << 20, 1 << 20, EngineSettings.Compression.NONE);
         Files.createDirectories(small.directory());
         Engine loaded = open();
         RocksResources resources = RocksResources.of(small);
@@ -91,7 +92,7 @@ class RocksEngineTest extends EngineContract {
         engine.sync();
         Path copy = folder.resolve("copy");
         copy(folder.resolve("engine"), copy);
-        try (Engine copied = RocksEngine.open(RocksSettings.in(copy))) {
+        try (Engine copied = RocksEngine.open(EngineSettings.in(copy))) {
             assertThat(all(copied)).containsExactly("a=1", "b=2");
         }
     }
@@ -112,7 +113,7 @@ class RocksEngineTest extends EngineContract {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
             file.setLength(file.length() / 2);
         }
-        try (Engine cut = RocksEngine.open(RocksSettings.in(copy))) {
+        try (Engine cut = RocksEngine.open(EngineSettings.in(copy))) {
             List<String> kept = all(cut);
             assertThat(kept).hasSizeBetween(2, 98).hasSize(kept.size() / 2 * 2);
             assertThat(all(engine)).startsWith(kept.toArray(new String[0]));

@@ -23,6 +23,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
@@ -68,9 +69,9 @@ class ScanCostTest {
 
     ScanCostTest(@TempDir Path folder) throws RocksDBException {
         RocksLibrary.load(folder.resolve("native"));
-        RocksSettings settings = IS_FULL
-                ? RocksSettings.in(folder.resolve("engine"))
-                : new RocksSettings(folder.resolve("engine"), 1 << 20, 4 << 20, RocksSettings.Compression.LZ4);
+        EngineSettings settings = IS_FULL
+                ? EngineSettings.in(folder.resolve("engine"))
+                : new EngineSettings(folder.resolve("engine"), 1 << 20, 4 << 20, EngineSettings.Compression.LZ4);
         RocksResources resources = RocksResources.of(settings);
         db = RocksDB.open(resources.options(), settings.directory().toString());
         engine = new RocksEngine(resources, db, settings.directory());
@@ -245,9 +246,11 @@ class ScanCostTest {
     }
 
     private long bytesOfRocksDb() {
-        RocksStatistics now = engine.statistics();
-        return now.memtableBytes()
-                + now.levels().stream().mapToLong(RocksStatistics.Level::bytes).sum();
+        return engine.statistics().stream()
+                .filter(statistic -> List.of("memtable.size", "level.size").contains(statistic.name()))
+                .flatMap(statistic -> statistic.values().stream())
+                .mapToLong(Double::longValue)
+                .sum();
     }
 
     private long deadlineNanos() {

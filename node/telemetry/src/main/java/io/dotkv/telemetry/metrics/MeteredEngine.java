@@ -1,11 +1,12 @@
 package io.dotkv.telemetry.metrics;
 
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineStatistic;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksStatistics;
 import io.opentelemetry.api.metrics.DoubleHistogram;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the writes and syncs of an engine, and how many reads it answers from memory. */
@@ -25,37 +26,26 @@ final class MeteredEngine extends ForwardingEngine {
         metrics.counter("dotkv.engine.cache.misses", "", "Reads of a key that needed a file.", misses::doubleValue);
         metrics.gauge(
                 "dotkv.engine.stalled", "", "1 while the engine has stopped writes.", () -> engine.isStalled() ? 1 : 0);
-        if (engine instanceof RocksEngine rocks) {
-            metrics.observe("engine", rocks::statistics, MeteredEngine::define);
+        List<EngineStatistic> statistics = engine.statistics();
+        if (!statistics.isEmpty()) {
+            metrics.observe(
+                    "engine",
+                    engine::statistics,
+                    of -> IntStream.range(0, statistics.size())
+                            .forEach(index -> define(of, statistics.get(index), index)));
         }
     }
 
-    private static void define(SnapshotMetrics<RocksStatistics> of) {
-        of.byIndex("level", RocksStatistics::levels)
-                .gauge("dotkv.engine.level.files", "", "Files in a level.", RocksStatistics.Level::files)
-                .gauge("dotkv.engine.level.size", "By", "Size of a level.", RocksStatistics.Level::bytes);
-        of.whole()
-                .gauge(
-                        "dotkv.engine.compaction.pending",
-                        "By",
-                        "Estimate of what compactions have to rewrite.",
-                        RocksStatistics::pendingCompactionBytes)
-                .counter(
-                        "dotkv.engine.stall",
-                        "s",
-                        "Time for which writes were delayed or stopped.",
-                        it -> it.stallMicros() / 1e6)
-                .gauge("dotkv.engine.memtable.size", "By", "Size of the memtables.", RocksStatistics::memtableBytes)
-                .gauge(
-                        "dotkv.engine.cache.size",
-                        "By",
-                        "Size of the block cache, with the memtables.",
-                        RocksStatistics::cacheBytes)
-                .gauge(
-                        "dotkv.engine.cache.limit",
-                        "By",
-                        "Capacity of the block cache.",
-                        RocksStatistics::cacheLimitBytes);
+    private static void define(SnapshotMetrics<List<EngineStatistic>> of, EngineStatistic statistic, int index) {
+        var series = statistic.label().isEmpty()
+                ? of.part(all -> all.get(index).values().getFirst())
+                : of.byIndex(statistic.label(), all -> all.get(index).values());
+        String name = "dotkv.engine." + statistic.name();
+        if (statistic.isCounter()) {
+            series.counter(name, statistic.unit(), statistic.help(), Double::doubleValue);
+        } else {
+            series.gauge(name, statistic.unit(), statistic.help(), Double::doubleValue);
+        }
     }
 
     @Override

@@ -7,14 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A storage engine: an ordered map with atomic batches and snapshots. The port between the replica, which decides what
- * is kept, and RocksDB or memory.
+ * is kept, and what keeps it.
  */
 public interface Engine extends View, AutoCloseable {
     /** What {@link #getCached} answers when it would have to read the disk. Never a stored value. */
     byte[] NOT_CACHED = new byte[0];
 
-    /** {@code rocksdb} or {@code memory}. */
+    /** The name of its provider. */
     String name();
+
+    /** Whether its data outlives a killed process. */
+    boolean isDurable();
+
+    /** What it counts beyond what this interface tells; the same figures in the same order each time. */
+    default List<EngineStatistic> statistics() {
+        return List.of();
+    }
 
     /** Like {@link #get}, but never reads the disk: answers {@link #NOT_CACHED}, the very array, instead. */
     byte @Nullable [] getCached(byte[] key);

@@ -1,5 +1,6 @@
 package io.dotkv.storage.api.engine;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An engine that passes everything on to another one. For engines that differ from another in a few methods. */
@@ -13,6 +14,16 @@ public class ForwardingEngine implements Engine {
     @Override
     public String name() {
         return engine.name();
+    }
+
+    @Override
+    public boolean isDurable() {
+        return engine.isDurable();
+    }
+
+    @Override
+    public List<EngineStatistic> statistics() {
+        return engine.statistics();
     }
 
     @Override

@@ -15,12 +15,19 @@ import org.jspecify.annotations.Nullable;
  * snapshots are rare, and the copy is of references only.
  */
 public final class MemoryEngine implements Engine {
+    public static final String NAME = "memory";
+
     private NavigableMap<byte[], byte[]> tree = new TreeMap<>(Arrays::compareUnsigned);
     private boolean shared;
 
     @Override
     public String name() {
-        return "memory";
+        return NAME;
+    }
+
+    @Override
+    public boolean isDurable() {
+        return false;
     }
 
     @Override

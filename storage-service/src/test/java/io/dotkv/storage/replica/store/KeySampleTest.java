@@ -8,9 +8,9 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -24,10 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class KeySampleTest {
     private final SplittableRandom random = new SplittableRandom(1);
-    private final RocksSettings settings;
+    private final EngineSettings settings;
 
     KeySampleTest(@TempDir Path folder) {
-        settings = RocksSettings.in(folder.resolve("engine"));
+        settings = EngineSettings.in(folder.resolve("engine"));
     }
 
     /** Of these keys in a file. */

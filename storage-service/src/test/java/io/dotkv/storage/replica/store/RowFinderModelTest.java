@@ -11,9 +11,9 @@ import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.CountingView;
 import io.dotkv.storage.rocksdb.RocksEngine;
-import io.dotkv.storage.rocksdb.RocksSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -37,7 +37,7 @@ class RowFinderModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void scansMatchTheModel(boolean onDisk, @TempDir Path folder) {
-        try (Engine engine = onDisk ? RocksEngine.open(RocksSettings.in(folder.resolve("db"))) : new MemoryEngine()) {
+        try (Engine engine = onDisk ? RocksEngine.open(EngineSettings.in(folder.resolve("db"))) : new MemoryEngine()) {
             List<List<Key>> partitions = List.of(keys(60), keys(0), keys(3), keys(200));
             for (int number = 0; number < partitions.size(); number++) {
                 put(engine, number, partitions.get(number));

@@ -1,9 +1,9 @@
-package io.dotkv.storage.rocksdb;
+package io.dotkv.storage.api.provider;
 
 import java.nio.file.Path;
 
 /**
- * The settings of the RocksDB engine.
+ * What an engine is opened with. An engine ignores what it has no use for.
  *
  * @param directory where its files are; made when it is missing
  * @param blockCacheBytes memory for blocks, indexes and filters; more saves disk reads. Default 64 MiB
@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * @param maxOpenFiles how many of its files it keeps open at a time; more saves opening them. Default 512
  * @param compression {@code none}, {@code lz4} (default) or {@code zstd}: smaller files for more CPU in the background
  */
-public record RocksSettings(
+public record EngineSettings(
         Path directory, long blockCacheBytes, long memtableBytes, int maxOpenFiles, Compression compression) {
     private static final int MAX_OPEN_FILES = 512;
 
@@ -24,12 +24,12 @@ public record RocksSettings(
     }
 
     /** With as many open files as is the default. */
-    public RocksSettings(Path directory, long blockCacheBytes, long memtableBytes, Compression compression) {
+    public EngineSettings(Path directory, long blockCacheBytes, long memtableBytes, Compression compression) {
         this(directory, blockCacheBytes, memtableBytes, MAX_OPEN_FILES, compression);
     }
 
     /** The defaults. */
-    public static RocksSettings in(Path directory) {
-        return new RocksSettings(directory, 64L << 20, 64L << 20, Compression.LZ4);
+    public static EngineSettings in(Path directory) {
+        return new EngineSettings(directory, 64L << 20, 64L << 20, Compression.LZ4);
     }
 }
