@@ -23,6 +23,7 @@
     <module>foundation/wire</module>
     <module>foundation/tls</module>
     <module>storage-service</module>
+    <module>engines/rocksdb</module>
     <module>gossip-service</module>
     <module>cluster-service</module>
     <module>replication-service</module>

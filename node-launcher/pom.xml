@@ -28,6 +28,12 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>engine-rocksdb</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>gossip-service</artifactId>
     </dependency>
     <dependency>

@@ -55,7 +55,11 @@ class ArchitectureTest {
      */
     private static final String[] SHELLS = Stream.concat(
                     Stream.of(ADAPTERS),
-                    Stream.of("io.dotkv..system..", "io.dotkv.storage.identity..", "io.dotkv.storage.rocksdb.."))
+                    Stream.of(
+                            "io.dotkv..system..",
+                            "io.dotkv.storage.identity..",
+                            "io.dotkv.storage.api.provider..",
+                            "io.dotkv.engine.."))
             .toArray(String[]::new);
 
     private static final JavaClasses EVERYTHING = MainCode.ALL;
@@ -81,6 +85,7 @@ class ArchitectureTest {
                 Arguments.of("kernel", List.of()),
                 Arguments.of("wire", List.of("kernel")),
                 Arguments.of("storage", List.of("kernel", "proto", "wire")),
+                Arguments.of("engine", List.of("kernel", "storage.api")),
                 Arguments.of("gossip", List.of("kernel", "proto", "wire")),
                 Arguments.of("cluster", List.of("kernel", "proto", "wire", "gossip")),
                 Arguments.of("replication", List.of("kernel", "proto", "wire", "cluster", "storage")),

@@ -26,16 +26,17 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ScriptedEngine;
+import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.ReplicaSettings;
-import io.dotkv.storage.rocksdb.RocksEngine;
 import io.dotkv.storage.shard.ShardSettings;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The storage of one node on RocksDB in a folder: started, used and stopped by tests. */
+/**
+ * The storage of one node in a folder, on the durable engine of the class path: started, used and stopped by tests,
+ * which therefore run in an engine's module.
+ */
 public final class StorageRig implements AutoCloseable {
     public static final int PARTITIONS = 4;
     private static final String CLUSTER = "c".repeat(32);
@@ -171,10 +175,22 @@ public final class StorageRig implements AutoCloseable {
         onFatal.run();
     }
 
+    private Engine openEngine() {
+        EngineProvider provider = EngineProvider.all().stream()
+                .filter(EngineProvider::isDurable)
+                .findFirst()
+                .orElseThrow();
+        try {
+            return provider.open(
+                    new EngineSettings(folder.resolve("engine"), 8 << 20, 8 << 20, EngineSettings.Compression.LZ4));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Starts the storage, which knows nothing of its node yet. */
     public LocalStorage open() {
-        ScriptedEngine scripted = new ScriptedEngine(RocksEngine.open(
-                new EngineSettings(folder.resolve("engine"), 8 << 20, 8 << 20, EngineSettings.Compression.LZ4)));
+        ScriptedEngine scripted = new ScriptedEngine(openEngine());
         engine = scripted;
         LocalStorage opened = new LocalStorage(
                 around.apply(scripted),

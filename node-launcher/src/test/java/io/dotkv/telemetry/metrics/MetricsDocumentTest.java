@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the list with the sources, which also have the metrics that only some nodes export. */
 class MetricsDocumentTest {
     private static final Pattern DEFINITION =
-            Pattern.compile("\\b(gauge|counter|histogram)\\(\\s*\"([\\w.]+)\",\\s*\"(\\w*)\",\\s*\"([^\"]*)\"");
+            Pattern.compile("\\b(gauge|counter|histogram)s?\\(\\s*\"([\\w.]+)\",\\s*\"(\\w*)\",\\s*\"([^\"]*)\"");
 
     @Test
     void theListHasExactlyTheDefinedMetricsWithTypeUnitAndHelp() throws IOException {
@@ -56,9 +56,12 @@ class MetricsDocumentTest {
 
     private static String sources() throws IOException {
         StringBuilder text = new StringBuilder();
-        try (Stream<Path> files = Files.walk(Path.of("../node/telemetry/src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                text.append(Files.readString(file));
+        for (String folder : List.of("../node/telemetry", "../engines")) {
+            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+                for (Path file : files.filter(each -> each.toString().matches(".*/src/main/.*\\.java"))
+                        .toList()) {
+                    text.append(Files.readString(file));
+                }
             }
         }
         return text.toString();

@@ -7,6 +7,7 @@ import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.engine.rocksdb.RocksEngine;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -39,7 +40,6 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
-import io.dotkv.storage.rocksdb.RocksEngine;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;

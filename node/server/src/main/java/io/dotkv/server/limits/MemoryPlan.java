@@ -12,8 +12,8 @@ import java.util.Optional;
  *
  * @param limit all of it
  * @param heap Java's heap, which the start script sets to three eighths; requests, rows and answers in flight share it
- * @param blockCache RocksDB's blocks, indexes and filters
- * @param memtables RocksDB's writes that are not in a file yet
+ * @param blockCache the engine's blocks, indexes and filters
+ * @param memtables the engine's writes that are not in a file yet
  * @param network buffers of messages that come in or have not gone out; the start script sets an eighth
  */
 public record MemoryPlan(long limit, long heap, long blockCache, long memtables, long network) {

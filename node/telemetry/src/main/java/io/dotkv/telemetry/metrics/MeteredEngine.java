@@ -40,11 +40,11 @@ final class MeteredEngine extends ForwardingEngine {
         var series = statistic.label().isEmpty()
                 ? of.part(all -> all.get(index).values().getFirst())
                 : of.byIndex(statistic.label(), all -> all.get(index).values());
-        String name = "dotkv.engine." + statistic.name();
+
         if (statistic.isCounter()) {
-            series.counter(name, statistic.unit(), statistic.help(), Double::doubleValue);
+            series.counter(statistic.name(), statistic.unit(), statistic.help(), Double::doubleValue);
         } else {
-            series.gauge(name, statistic.unit(), statistic.help(), Double::doubleValue);
+            series.gauge(statistic.name(), statistic.unit(), statistic.help(), Double::doubleValue);
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.stream.DoubleStream;
 /**
  * A figure that an engine keeps of itself, and the metric that shows it.
  *
- * @param name of the metric, below {@code dotkv.engine.}
+ * @param name of the metric, which begins with {@code dotkv.engine.}
  * @param unit as OpenTelemetry writes it: {@code By}, {@code s}, or empty
  * @param isCounter whether it only grows
  * @param label empty for one value; else the label that has the index of each value

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.replica.retry.WriteRecord;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -38,15 +39,12 @@ import java.util.Optional;
  * 255 (partition 65,535)    id of the storage
  * </pre>
  */
-public final class EngineKeys {
-    private static final int HEADER = 3;
+public final class EngineKeys extends RebuildKeys {
     private static final byte ROW = 1;
     private static final byte LOG = 2;
     private static final byte CLOCK = 3;
     private static final byte PRUNED = 4;
     private static final byte RESIDUAL = 5;
-    private static final byte CATCHING_UP = 6;
-    private static final byte REPLICA = 7;
     private static final byte RETIRED = 8;
     private static final byte GENERATION = 9;
     private static final byte WRITE = 10;
@@ -56,13 +54,10 @@ public final class EngineKeys {
     private static final byte RESUME = 14;
     private static final byte DUE = 15;
     private static final byte RENEWING = 16;
-    private static final byte FIRST_OF_STORAGE = (byte) 0xf0;
     private static final int LOG_BYTES = HEADER + 16;
 
-    private final short partition;
-
     public EngineKeys(PartitionId partition) {
-        this.partition = (short) partition.number();
+        super(partition);
     }
 
     public byte[] row(Key key) {
@@ -126,14 +121,6 @@ public final class EngineKeys {
 
     byte[] residualsEnd() {
         return place(CATCHING_UP, 0).array();
-    }
-
-    public byte[] catchingUp() {
-        return place(CATCHING_UP, 0).array();
-    }
-
-    public byte[] replica() {
-        return place(REPLICA, 0).array();
     }
 
     byte[] retired(int node) {
@@ -230,31 +217,6 @@ public final class EngineKeys {
         return WriteId.decode(Arrays.copyOfRange(engineKey, HEADER + 4, engineKey.length));
     }
 
-    /** Where the partition begins. */
-    public byte[] start() {
-        return place((byte) 0, 0).array();
-    }
-
-    /** Behind everything of the partition. What belongs to the storage as a whole follows the last one. */
-    public byte[] end() {
-        return place(FIRST_OF_STORAGE, 0).array();
-    }
-
-    /** Where that begins which belongs to the storage as a whole: behind the last partition that there can be. */
-    public static byte[] startOfStorage() {
-        return new byte[] {(byte) 0xff, (byte) 0xff, FIRST_OF_STORAGE};
-    }
-
-    /** Where the id of the storage is. */
-    public static byte[] recordOfStorage() {
-        return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff};
-    }
-
-    /** Behind everything. */
-    public static byte[] endOfStorage() {
-        return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff};
-    }
-
     /** The event of a log record. */
     public static Dot dotOf(byte[] logKey) {
         ByteBuffer event = ByteBuffer.wrap(logKey).position(HEADER);
@@ -279,9 +241,5 @@ public final class EngineKeys {
     /** The key of a row or of a residual mark. */
     public static Key keyOf(byte[] engineKey) {
         return new Key(Bytes.wrap(Arrays.copyOfRange(engineKey, HEADER, engineKey.length)));
-    }
-
-    private ByteBuffer place(byte kind, int more) {
-        return ByteBuffer.allocate(HEADER + more).putShort(partition).put(kind);
     }
 }

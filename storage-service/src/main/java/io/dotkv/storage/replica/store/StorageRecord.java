@@ -6,6 +6,7 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.RebuildKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param age how often it has aged
  */
 public record StorageRecord(String id, long age) {
-    private static final byte[] PLACE = EngineKeys.recordOfStorage();
+    private static final byte[] PLACE = RebuildKeys.recordOfStorage();
 
     /**
      * What is in the engine, or empty when the engine is new.

@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.store;
 
+import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.api.engine.View;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether a replica votes, and if not, why it may lack acknowledged writes. Stored in the engine. */
 public final class VoteMark {
     /** The value of the mark of a partition that was left out when damaged files were copied. */
-    private static final byte[] LEFT_OUT = {1};
+    private static final byte[] LEFT_OUT = RebuildKeys.leftOut();
 
     /** The value of the mark of a replica that began empty. */
     private static final byte[] FETCHED = {2};
@@ -23,11 +24,6 @@ public final class VoteMark {
     /** @param fresh whether the engine had no replica */
     public static VoteMark read(View view, EngineKeys keys, boolean fresh) {
         return new VoteMark(view.get(keys.catchingUp()), fresh);
-    }
-
-    /** The mark that makes a partition begin as a new replica, which does not vote before it has caught up. */
-    public static byte[] leftOut() {
-        return LEFT_OUT.clone();
     }
 
     /** Whether the engine has the mark. */

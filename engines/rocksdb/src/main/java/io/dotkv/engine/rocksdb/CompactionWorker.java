@@ -1,0 +1,182 @@
+package io.dotkv.engine.rocksdb;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.PartitionId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts deleted data on a thread of its own: ranges on request, and everything when {@link DeletedData} says so.
+ * RocksDB itself compacts only when later writes fill a level, which can take for ever.
+ */
+final class CompactionWorker {
+    private static final Logger LOG = LoggerFactory.getLogger(CompactionWorker.class);
+    private static final long LOOK_SECONDS = 5;
+
+    /** Partitions are deleted in groups, and small ones share files: one compaction then frees the space of all. */
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final long WORTHWHILE_BYTES = 64 << 10;
+
+    /** A compaction of everything is followed by so many times its duration without one. */
+    private static final int PAUSE_FACTOR = 9;
+
+    /** RocksDB knows the entries of only some files of an earlier process. */
+    private static final int ASSUMED_ENTRY_BYTES = 64;
+
+    private final RocksDB db;
+    private final NativeUse use;
+    private final DamageMark mark;
+    private final Path directory;
+    private final long stepBytes;
+    private final Queue<KeyRange> ranges = new LinkedBlockingQueue<>(PartitionId.MAX_PARTITIONS);
+    private final AtomicLong skipped = new AtomicLong();
+    private final AtomicLong freedBytes = new AtomicLong();
+    private final CompactRangeOptions ofRange = options();
+
+    /** Without force, a file that overlaps no other one is moved to the last level with its tombstones. */
+    private final CompactRangeOptions ofAll =
+            options().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+
+    private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("dotkv-compactor").factory());
+    private volatile long requestedNanos;
+    private volatile long pausedUntilNanos = System.nanoTime();
+
+    private record KeyRange(Bytes from, Bytes to) {}
+
+    /** @param stepBytes how much one step of a compaction writes before it deletes its inputs */
+    CompactionWorker(RocksDB db, NativeUse use, DamageMark mark, Path directory, long stepBytes) {
+        this.db = db;
+        this.use = use;
+        this.mark = mark;
+        this.directory = directory;
+        this.stepBytes = stepBytes;
+    }
+
+    private static CompactRangeOptions options() {
+        return new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                // A compaction looks for the cancellation only if there is a value when it begins.
+                .setCanceled(false);
+    }
+
+    void start() {
+        var _ = worker.scheduleWithFixedDelay(this::compactWhatIsDue, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    void reclaim(byte[] from, byte[] to) {
+        requestedNanos = System.nanoTime();
+        var _ = ranges.offer(new KeyRange(Bytes.wrap(from), Bytes.wrap(to)));
+    }
+
+    /** Values of this size were deleted. */
+    void freed(long bytes) {
+        if (bytes > 0) {
+            freedBytes.addAndGet(bytes);
+        }
+    }
+
+    /** Counts the tombstones that this thread steps over until it runs the result. RocksDB counts them per thread. */
+    Runnable countSkipped() {
+        Thread thread = Thread.currentThread();
+        long before = db.getPerfContext().getInternalDeleteSkippedCount();
+        return () -> {
+            long more = db.getPerfContext().getInternalDeleteSkippedCount() - before;
+            if (more > 0 && thread.equals(Thread.currentThread())) {
+                skipped.addAndGet(more);
+            }
+        };
+    }
+
+    /** Returns when the compactions are done. */
+    void compactWhatIsDue() {
+        if (!use.tryEnter()) {
+            return;
+        }
+        try {
+            // A compaction that meets an unreadable block ends all writes.
+            if (!mark.isSet() && System.nanoTime() - pausedUntilNanos >= 0) {
+                compactAllIfWorthwhile();
+            }
+            while (!mark.isSet() && !ranges.isEmpty() && System.nanoTime() - requestedNanos >= QUIET_NANOS) {
+                compact(ranges.remove());
+            }
+        } catch (RocksDBException e) {
+            var _ = mark.noted(RocksFailures.of("cannot compact", e));
+            LOG.debug("The space of deleted data comes back later: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("unexpected error in the compaction of deleted data", e);
+        } finally {
+            use.leave();
+        }
+    }
+
+    private void compactAllIfWorthwhile() throws RocksDBException {
+        DeletedData deleted = measure();
+        // So does one that fills the disk.
+        if (!deleted.isWorthCompacting()
+                || directory.toFile().getUsableSpace() < 2 * Math.min(deleted.bytes(), stepBytes)) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        freedBytes.addAndGet(-deleted.freedBytes());
+        db.compactRange(db.getDefaultColumnFamily(), null, null, ofAll);
+        skipped.set(0);
+        long endNanos = System.nanoTime();
+        pausedUntilNanos = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
+    }
+
+    private DeletedData measure() throws RocksDBException {
+        long entries = db.getLongProperty("rocksdb.num-entries-active-mem-table");
+        long tombstones = db.getLongProperty("rocksdb.num-deletes-active-mem-table");
+        long bytes = db.getLongProperty("rocksdb.cur-size-active-mem-table");
+        for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
+            entries += file.numEntries() > 0 ? file.numEntries() : file.size() / ASSUMED_ENTRY_BYTES;
+            tombstones += file.numDeletions();
+            bytes += file.size();
+        }
+        return new DeletedData(entries, tombstones, bytes, skipped.get(), freedBytes.get());
+    }
+
+    private void compact(KeyRange range) throws RocksDBException {
+        try (Slice first = new Slice(range.from.array());
+                Slice last = new Slice(range.to.array())) {
+            long size = db.getApproximateSizes(List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES)[0];
+            if (size >= WORTHWHILE_BYTES) {
+                db.compactRange(db.getDefaultColumnFamily(), range.from.array(), range.to.array(), ofRange);
+            }
+        }
+    }
+
+    /** Breaks off what runs, and begins nothing more. */
+    synchronized void stop() {
+        if (!worker.isShutdown()) {
+            ofRange.setCanceled(true);
+            ofAll.setCanceled(true);
+            worker.shutdownNow();
+        }
+    }
+
+    /** Frees native memory; when nothing runs any more. */
+    void close() {
+        ofRange.close();
+        ofAll.close();
+    }
+}

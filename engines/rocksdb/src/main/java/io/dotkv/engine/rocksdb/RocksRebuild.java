@@ -1,0 +1,187 @@
+package io.dotkv.engine.rocksdb;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.engine.RebuildKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the readable data of a damaged database into a new one, partition by partition, and replaces the old one by
+ * it. A partition of which any piece is unreadable is left out as a whole: under its clock, what is missing would pass
+ * for deleted. It is marked so that it begins as a new replica without a vote.
+ *
+ * <p>The old files are only read, and kept. The new ones count from the moment in which their folder has its name;
+ * whatever comes in between is done again by the next start, which still finds the mark.
+ */
+final class RocksRebuild {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksRebuild.class);
+    private static final long BATCH_BYTES = 1 << 20;
+    private static final int PROGRESS_PARTITIONS = 32;
+
+    private final Options options;
+    private final Path directory;
+    private final Path rebuilt;
+    private final List<Integer> leftOut = new ArrayList<>();
+    private int copied;
+    private long bytes;
+
+    RocksRebuild(Options options, Path directory) {
+        this.options = options;
+        this.directory = directory;
+        this.rebuilt = directory.resolveSibling(directory.getFileName() + ".rebuilt");
+    }
+
+    /** @throws RocksDBException when the old files cannot be opened at all, or the new ones not be written */
+    void run() throws IOException, RocksDBException {
+        if (Files.exists(directory)) {
+            LOG.warn("Some files in {} are corrupt; rebuilding.", directory);
+            delete(rebuilt);
+            try (RocksDB from = RocksDB.openReadOnly(options, directory.toString())) {
+                copyFrom(from);
+            }
+            Path aside = aside();
+            syncParent();
+            Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);
+            syncParent();
+            LOG.warn(
+                    "{} partitions were copied ({} bytes), {} were left out and are fetched from other "
+                            + "nodes: {}. The old files are kept in {} until you delete them.",
+                    copied,
+                    bytes,
+                    leftOut.size(),
+                    leftOut,
+                    aside);
+        }
+        if (Files.exists(rebuilt)) {
+            Files.move(rebuilt, directory, StandardCopyOption.ATOMIC_MOVE);
+            syncParent();
+        }
+        DamageMark.of(directory).clear();
+    }
+
+    private void syncParent() throws IOException {
+        DamageMark.sync(directory.toAbsolutePath().resolveSibling(""), StandardOpenOption.READ);
+    }
+
+    /** Fills the new folder. */
+    void copyFrom(RocksDB from) throws RocksDBException {
+        try (RocksDB to = RocksDB.open(options, rebuilt.toString());
+                FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
+            for (int number = 0; number < PartitionId.MAX_PARTITIONS; number++) {
+                copyPartition(from, to, number);
+            }
+            copyOfStorage(from, to);
+            to.flush(waiting);
+            to.syncWal();
+        }
+    }
+
+    private void copyPartition(RocksDB from, RocksDB to, int number) throws RocksDBException {
+        RebuildKeys keys = new RebuildKeys(new PartitionId(number));
+        try {
+            if (from.get(keys.replica()) == null) {
+                return;
+            }
+            copy(from, to, keys.start(), keys.end());
+            if (++copied % PROGRESS_PARTITIONS == 0) {
+                LOG.info("{} partitions copied, {} bytes; at partition {}.", copied, bytes, number);
+            }
+        } catch (RocksDBException e) {
+            leaveOut(e, to, keys.start(), keys.end());
+            to.put(keys.catchingUp(), RebuildKeys.leftOut());
+            leftOut.add(number);
+        }
+    }
+
+    private static void leaveOut(RocksDBException damage, RocksDB to, byte[] start, byte[] end)
+            throws RocksDBException {
+        if (!RocksFailures.isDamage(damage)) {
+            throw damage;
+        }
+        to.deleteRange(start, end);
+    }
+
+    /**
+     * Without its id the storage takes its disk for a new one, and all of its replicas catch up before they vote.
+     * Writes that are kept for other nodes are copied apart from it.
+     */
+    private void copyOfStorage(RocksDB from, RocksDB to) throws RocksDBException {
+        copyOrLeaveOut(
+                from,
+                to,
+                RebuildKeys.startOfStorage(),
+                RebuildKeys.recordOfStorage(),
+                "Writes that were kept for other nodes are unreadable, and lost here.");
+        copyOrLeaveOut(
+                from,
+                to,
+                RebuildKeys.recordOfStorage(),
+                RebuildKeys.endOfStorage(),
+                "The id of the storage is unreadable: all partitions catch up before they vote.");
+    }
+
+    private void copyOrLeaveOut(RocksDB from, RocksDB to, byte[] start, byte[] end, String warning)
+            throws RocksDBException {
+        try {
+            copy(from, to, start, end);
+        } catch (RocksDBException e) {
+            leaveOut(e, to, start, end);
+            LOG.warn(warning);
+        }
+    }
+
+    private void copy(RocksDB from, RocksDB to, byte[] start, byte[] end) throws RocksDBException {
+        try (Slice bound = new Slice(end);
+                ReadOptions reading =
+                        new ReadOptions().setIterateUpperBound(bound).setFillCache(false);
+                WriteOptions writing = new WriteOptions();
+                WriteBatch batch = new WriteBatch();
+                RocksIterator iterator = from.newIterator(reading)) {
+            for (iterator.seek(start); iterator.isValid(); iterator.next()) {
+                batch.put(iterator.key(), iterator.value());
+                if (batch.getDataSize() >= BATCH_BYTES) {
+                    bytes += batch.getDataSize();
+                    to.write(writing, batch);
+                    batch.clear();
+                }
+            }
+            iterator.status();
+            bytes += batch.getDataSize();
+            to.write(writing, batch);
+        }
+    }
+
+    /** A name that is not taken. */
+    private Path aside() {
+        int number = 1;
+        Path aside;
+        do {
+            aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + number++);
+        } while (Files.exists(aside));
+        return aside;
+    }
+
+    private static void delete(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+}

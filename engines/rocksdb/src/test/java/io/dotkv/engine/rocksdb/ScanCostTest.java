@@ -1,0 +1,260 @@
+package io.dotkv.engine.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.Retirements;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.storage.StorageRig;
+import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.ScanRange;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.provider.EngineSettings;
+import io.dotkv.storage.identity.MemoryIdentityStore;
+import io.dotkv.storage.local.LocalStorage;
+import io.dotkv.storage.local.StorageSettings;
+import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.simulated.ScheduledWorkers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.PerfContext;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Counts the work of RocksDB for scans of 256 partitions, and what deletes leave. The storage runs on the thread of the
+ * test.
+ */
+@Tag("integration")
+class ScanCostTest {
+    private static final boolean IS_FULL = "full".equals(System.getProperty("dotkv.figures"));
+    private static final int PARTITIONS = 256;
+    private static final long MILLI = 1_000_000;
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final SimulatedTime time = new SimulatedTime(1);
+    private final RocksDB db;
+    private final PerfContext work;
+    private final LocalStorage storage;
+    private int scans;
+
+    @AutoClose
+    private final RocksEngine engine;
+
+    ScanCostTest(@TempDir Path folder) throws RocksDBException {
+        RocksLibrary.load(folder.resolve("native"));
+        EngineSettings settings = IS_FULL
+                ? EngineSettings.in(folder.resolve("engine"))
+                : new EngineSettings(folder.resolve("engine"), 1 << 20, 4 << 20, EngineSettings.Compression.LZ4);
+        RocksResources resources = RocksResources.of(settings);
+        db = RocksDB.open(resources.options(), settings.directory().toString());
+        engine = new RocksEngine(resources, db, settings.directory());
+        work = db.getPerfContext();
+        storage = new LocalStorage(
+                engine,
+                new MemoryIdentityStore(),
+                StorageRig.settings(StorageSettings.Durability.PERIODIC),
+                new StoragePorts(
+                        time,
+                        new SeededRandom(1),
+                        "boot",
+                        new ScheduledWorkers(time.process(), ScheduledWorkers.Pace.of(MILLI, MILLI)),
+                        failure -> {}));
+        done(storage.call(new Requests.Assume(new Assignment(
+                "c".repeat(32),
+                new NodeId("n1"),
+                1,
+                1,
+                0,
+                1,
+                PARTITIONS,
+                StorageRig.held(PARTITIONS, 1, List.of()),
+                List.of(),
+                Retirements.NONE))));
+    }
+
+    private <T> T done(CompletionStage<Outcome<T>> answer) {
+        time.runFor(10 * MILLI);
+        return StorageRig.done(answer);
+    }
+
+    /** Writes rows directly to the engine; with a length of 0, deletes them. */
+    private void write(String prefix, int keys, int valueBytes) {
+        for (int number = 0; number < keys; number++) {
+            Key key = Key.of(prefix + number);
+            byte[] place = new EngineKeys(new Partitioning(PARTITIONS).partitionOf(key)).row(key);
+            byte[] value = new byte[valueBytes];
+            random.nextBytes(value);
+            Leaf leaf = new Leaf(new Dot(new Actor(2, 1), 1), Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.wrap(value));
+            Engine.Batch batch = new Engine.Batch();
+            if (valueBytes == 0) {
+                batch.delete(place);
+            } else {
+                batch.put(place, Encoding.encodeRow(new Row(List.of(leaf), DotSet.EMPTY)));
+            }
+            engine.write(batch, false);
+        }
+    }
+
+    /**
+     * Returns the number of rows. Each scan has another end behind all keys, so it finds no bookmark of an earlier one.
+     */
+    private int scan(String prefix, int limit, boolean isReverse) {
+        ScanRange range = new ScanRange(Bytes.EMPTY, Bytes.utf8("~" + scans++), isReverse);
+        Bytes after = Bytes.EMPTY;
+        for (int rows = 0; ; ) {
+            RowPage page = done(storage.call(
+                    new Requests.Scan(0, after, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), range)));
+            rows += page.rows().size();
+            if (page.last()) {
+                return rows;
+            }
+            after = page.rows().getLast().key().bytes();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScanSkipsNoDeletedKeysOfOtherPrefixes(boolean isReverse) {
+        int deleted = IS_FULL ? 150_000 : 5_000;
+        write("m/", 1, 10);
+        for (String prefix : List.of("a/", "z/")) {
+            write(prefix, deleted / 2, 10);
+            write(prefix, deleted / 2, 0);
+        }
+        work.reset();
+
+        assertThat(scan("m/", 100, isReverse)).isOne();
+
+        long skipped = work.getInternalDeleteSkippedCount();
+        System.out.printf(Locale.ROOT, "%,d deletes: a scan of another prefix skips %,d%n", deleted, skipped);
+        assertThat(skipped).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScanOfLargeValuesReadsEachAFewTimes(boolean isReverse) throws RocksDBException {
+        int valueBytes = IS_FULL ? 1 << 20 : 32 << 10;
+        write("large/", 600, valueBytes);
+        if (!IS_FULL) {
+            db.compactRange();
+        }
+        work.reset();
+
+        assertThat(scan("", 2, isReverse)).isEqualTo(600);
+
+        double reads = work.getBlockReadByte() / 600.0 / valueBytes;
+        System.out.printf(Locale.ROOT, "values of %,d bytes: a scan reads each %.1f times%n", valueBytes, reads);
+        // Without a compaction, each seek reads a block of up to ten levels and files of level 0.
+        assertThat(reads).isLessThan(IS_FULL ? 30 : 6);
+    }
+
+    private long seeksOfFirstPage(String prefix, int limit) {
+        work.reset();
+        done(storage.call(new Requests.Scan(
+                0, Bytes.EMPTY, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), ScanRange.ALL)));
+        return work.getSeekOnMemtableCount();
+    }
+
+    /** Any partition can have the first key, so only an earlier scan can tell where there is none. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5_000})
+    void aSmallScanSeeksInEachPartitionUnlessItIsRepeated(int keys) {
+        write("queue/", keys, 10);
+
+        long first = seeksOfFirstPage("queue/", 10);
+        long repeated = seeksOfFirstPage("queue/", 10);
+
+        System.out.printf(Locale.ROOT, "10 of %,d keys: %d seeks, and %d when repeated%n", keys, first, repeated);
+        assertThat(first).isLessThanOrEqualTo(PARTITIONS + 10);
+        assertThat(repeated).isBetween(1L, 20L);
+    }
+
+    private long tombstonesSkippedBy(String prefix) {
+        work.reset();
+        assertThat(scan(prefix, 100, false)).isZero();
+        return work.getInternalDeleteSkippedCount();
+    }
+
+    @Test
+    void manyDeletesAreCompactedWithoutFurtherWrites() {
+        write("gone/", 5_000, 200);
+        write("gone/", 5_000, 0);
+        assertThat(tombstonesSkippedBy("gone/")).isEqualTo(5_000);
+
+        engine.compactWhatIsDue();
+
+        assertThat(tombstonesSkippedBy("gone/")).isZero();
+        assertThat(bytesOfRocksDb()).isLessThan(100_000);
+    }
+
+    @Test
+    void aFewDeletesAreCompactedOnceScansHaveSpentAsMuchOnThem() {
+        write("kept/", 25_000, 1);
+        write("queue/", 1_100, 0);
+        engine.compactWhatIsDue();
+        for (int scan = 0; scan < 30; scan++) {
+            assertThat(tombstonesSkippedBy("queue/")).isEqualTo(1_100);
+        }
+
+        engine.compactWhatIsDue();
+
+        assertThat(tombstonesSkippedBy("queue/")).isZero();
+    }
+
+    @Test
+    void theSpaceOfAFewLargeValuesComesBack() {
+        write("large/", 20, 256 << 10);
+        for (int number = 0; number < 20; number++) {
+            StorageRig.Told told = new StorageRig.Told();
+            storage.mutate(
+                    new Requests.Mutate(
+                            1, Key.of("large/" + number), Optional.empty(), Optional.empty(), "", deadlineNanos()),
+                    told);
+            done(told.ended);
+        }
+
+        engine.compactWhatIsDue();
+
+        assertThat(bytesOfRocksDb()).isLessThan(100_000);
+    }
+
+    private long bytesOfRocksDb() {
+        return engine.statistics().stream()
+                .filter(statistic -> List.of("dotkv.engine.memtable.size", "dotkv.engine.level.size")
+                        .contains(statistic.name()))
+                .flatMap(statistic -> statistic.values().stream())
+                .mapToLong(Double::longValue)
+                .sum();
+    }
+
+    private long deadlineNanos() {
+        return time.monotonicNanos() + 1000 * MILLI;
+    }
+}

@@ -1,0 +1,58 @@
+package io.dotkv.storage.api.engine;
+
+import io.dotkv.kernel.PartitionId;
+import java.nio.ByteBuffer;
+
+/**
+ * What an engine knows of the keys of a storage, so that it can copy damaged data partition by partition, and leave out
+ * as a whole those that it cannot read. A key begins with two bytes of partition and one of its kind.
+ */
+public class RebuildKeys {
+    protected static final int HEADER = 3;
+    protected static final byte CATCHING_UP = 6;
+    private static final byte REPLICA = 7;
+    private static final byte FIRST_OF_STORAGE = (byte) 0xf0;
+
+    private final short partition;
+
+    public RebuildKeys(PartitionId partition) {
+        this.partition = (short) partition.number();
+    }
+
+    /** Where the partition begins. */
+    public byte[] start() {
+        return place((byte) 0, 0).array();
+    }
+    /** Behind everything of the partition. What belongs to the storage as a whole follows the last one. */
+    public byte[] end() {
+        return place(FIRST_OF_STORAGE, 0).array();
+    }
+    /** The id of the replica; absent when the storage has none of this partition. */
+    public byte[] replica() {
+        return place(REPLICA, 0).array();
+    }
+    /** The mark of a replica that does not vote. */
+    public byte[] catchingUp() {
+        return place(CATCHING_UP, 0).array();
+    }
+    /** Where that begins which belongs to the storage as a whole: behind the last partition that there can be. */
+    public static byte[] startOfStorage() {
+        return new byte[] {(byte) 0xff, (byte) 0xff, FIRST_OF_STORAGE};
+    }
+    /** Where the id of the storage is. */
+    public static byte[] recordOfStorage() {
+        return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff};
+    }
+    /** Behind everything. */
+    public static byte[] endOfStorage() {
+        return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff};
+    }
+    /** The value under {@link #catchingUp} that makes a partition begin as a new replica without a vote. */
+    public static byte[] leftOut() {
+        return new byte[] {1};
+    }
+
+    protected final ByteBuffer place(byte kind, int more) {
+        return ByteBuffer.allocate(HEADER + more).putShort(partition).put(kind);
+    }
+}
