@@ -16,6 +16,10 @@
       <artifactId>kernel</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>proto</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>

@@ -29,18 +29,6 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>storage-service</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>cluster-service</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>replication-service</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
       <artifactId>client</artifactId>
     </dependency>
     <dependency>

@@ -83,7 +83,7 @@ class ArchitectureTest {
     static Stream<Arguments> modules() {
         return Stream.of(
                 Arguments.of("kernel", List.of()),
-                Arguments.of("wire", List.of("kernel")),
+                Arguments.of("wire", List.of("kernel", "proto")),
                 Arguments.of("storage", List.of("kernel", "proto", "wire")),
                 Arguments.of("engine", List.of("kernel", "storage.api")),
                 Arguments.of("gossip", List.of("kernel", "proto", "wire")),

@@ -32,7 +32,6 @@ import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
-import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.ConvergenceCodec;
 import io.dotkv.replication.grpc.codec.ExplainCodec;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
@@ -109,7 +108,7 @@ public final class ReplicationGrpcService implements BindableService {
 
     Decoded<KeyContent, ReadResponse> read(ReadRequest request, long deadlineNanos) {
         Operation<KeyContent> read = codec.decode(request, deadlineNanos);
-        return Decoded.read(read, content -> ContentCodec.read(((Operation.ReadContent) read).read(), content));
+        return Decoded.read(read, content -> ReplicationAnswerCodec.read(((Operation.ReadContent) read).read(), content));
     }
 
     private Decoded<?, ExpireResponse> expire(ExpireRequest request, long deadlineNanos) {

@@ -15,13 +15,13 @@ import io.dotkv.replication.api.GroupUser;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.api.WatchAnswer;
-import io.dotkv.replication.grpc.codec.ContentCodec;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.strict.grpc.TransactionCodec;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.wire.ContentCodec;
 import java.util.Optional;
 
 /** Decodes the request of a watch, and encodes its answers. */
@@ -96,7 +96,7 @@ final class WatchCodec {
         Change.Builder message =
                 named(change.key().bytes(), change.partition(), change.dot()).setKind(Kind.DELETED);
         if (change.wallMillis() != 0) {
-            message.setTime(TimeCodec.timestamp(change.wallMillis()));
+            message.setTime(ContentCodec.timestamp(change.wallMillis()));
         }
         if (!change.content().isEmpty()) {
             message.setKind(Kind.WRITTEN).setContent(ContentCodec.encode(change.content()));

@@ -13,6 +13,7 @@ import io.dotkv.proto.replication.v1.Vote;
 import io.dotkv.replication.api.KeyExplanation;
 import io.dotkv.replication.api.KeyExplanation.Copy;
 import io.dotkv.replication.api.KeyExplanation.Placed;
+import io.dotkv.wire.ContentCodec;
 import java.util.List;
 
 /** Encodes explanations of keys. Any thread. */

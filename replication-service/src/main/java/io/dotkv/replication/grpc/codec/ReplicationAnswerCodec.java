@@ -15,23 +15,49 @@ import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.Presence;
 import io.dotkv.proto.replication.v1.PutResponse;
+import io.dotkv.proto.replication.v1.ReadResponse;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.replication.v1.ScanResponse;
 import io.dotkv.proto.replication.v1.UpdateResponse;
 import io.dotkv.proto.replication.v1.Value;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
+import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.route.KeyText;
+import io.dotkv.wire.ContentCodec;
 import java.util.List;
 import java.util.Optional;
 
 /** Encodes answers. Any thread. */
 public final class ReplicationAnswerCodec {
+    /** What a pipeline puts around an answer. */
+    private static final int PIPELINE_FRAME_BYTES = 64;
+
     private ReplicationAnswerCodec() {}
+
+    /** The answer to a read, unless it is larger than the client takes. */
+    public static ReadResponse read(Operation.Read read, KeyContent answered) throws FailureException {
+        ReadResponse response = ReadResponse.newBuilder()
+                .setPresence(answered.content().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
+                .setContent(ContentCodec.encode(answered.content()))
+                .addAllAnsweredBy(names(answered.answeredBy()))
+                .build();
+        int bytes = response.getSerializedSize();
+        if (bytes <= read.portion().bytes() - PIPELINE_FRAME_BYTES) {
+            return response;
+        }
+        throw new FailureException(new Failure(
+                Failure.Reason.ANSWER_TOO_LARGE,
+                "The read of key " + KeyText.of(read.key()) + " was not answered: the answer has " + bytes
+                        + " bytes, and the client takes " + read.portion().bytes()
+                        + ". Allow the client larger messages, and say so in max_answer_bytes, up to "
+                        + Portion.MOST_BYTES + "; Get gives the plain values in parts."));
+    }
 
     public static ExpireResponse expire(AppliedWrite applied) {
         return ExpireResponse.newBuilder()
@@ -132,9 +158,9 @@ public final class ReplicationAnswerCodec {
 
         Value.Builder value = Value.newBuilder()
                 .setDot(leaf.dot().toString())
-                .setWrittenAt(TimeCodec.timestamp(leaf.time().millis()));
+                .setWrittenAt(ContentCodec.timestamp(leaf.time().millis()));
         if (leaf.expiresMillis() != 0) {
-            value.setExpiresAt(TimeCodec.timestamp(leaf.expiresMillis()));
+            value.setExpiresAt(ContentCodec.timestamp(leaf.expiresMillis()));
         }
         ByteString payload = share(leaf.payload());
         if (isText(payload, form)) {

@@ -12,13 +12,6 @@ public final class TimeCodec {
 
     private TimeCodec() {}
 
-    public static Timestamp timestamp(long millis) {
-        return Timestamp.newBuilder()
-                .setSeconds(Math.floorDiv(millis, 1000))
-                .setNanos(Math.floorMod(millis, 1000) * 1_000_000)
-                .build();
-    }
-
     public static Duration duration(long millis) {
         return Duration.newBuilder()
                 .setSeconds(millis / 1000)

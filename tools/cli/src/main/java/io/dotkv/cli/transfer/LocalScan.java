@@ -16,7 +16,7 @@ import io.dotkv.proto.storage.v1.Refusal;
 import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.dotkv.replication.grpc.codec.ContentCodec;
+import io.dotkv.wire.ContentCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
-package io.dotkv.replication.grpc.codec;
-
-import static io.dotkv.replication.grpc.codec.ReplicationAnswerCodec.share;
+package io.dotkv.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.proto.replication.v1.CounterValue;
@@ -10,44 +10,15 @@ import io.dotkv.proto.replication.v1.DataType;
 import io.dotkv.proto.replication.v1.FlagState;
 import io.dotkv.proto.replication.v1.FlagValue;
 import io.dotkv.proto.replication.v1.MapValue;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.ReadResponse;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.RegisterValues;
 import io.dotkv.proto.replication.v1.SetValue;
-import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.KeyContent;
-import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.Portion;
-import io.dotkv.replication.route.KeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.SortedSet;
 
-/** Encodes the contents of a key. Any thread. */
+/** Encodes the contents of a key, for a node and for a client that reads the rows of one storage. Any thread. */
 public final class ContentCodec {
-    /** What a pipeline puts around an answer. */
-    private static final int PIPELINE_FRAME_BYTES = 64;
-
     private ContentCodec() {}
-
-    /** The answer to a read, unless it is larger than the client takes. */
-    public static ReadResponse read(Operation.Read read, KeyContent answered) throws FailureException {
-        ReadResponse response = ReadResponse.newBuilder()
-                .setPresence(answered.content().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
-                .setContent(encode(answered.content()))
-                .addAllAnsweredBy(ReplicationAnswerCodec.names(answered.answeredBy()))
-                .build();
-        int bytes = response.getSerializedSize();
-        if (bytes <= read.portion().bytes() - PIPELINE_FRAME_BYTES) {
-            return response;
-        }
-        throw new FailureException(new Failure(
-                Failure.Reason.ANSWER_TOO_LARGE,
-                "The read of key " + KeyText.of(read.key()) + " was not answered: the answer has " + bytes
-                        + " bytes, and the client takes " + read.portion().bytes()
-                        + ". Allow the client larger messages, and say so in max_answer_bytes, up to "
-                        + Portion.MOST_BYTES + "; Get gives the plain values in parts."));
-    }
 
     /** The content of a key, or of a field of a map, as a message. */
     public static io.dotkv.proto.replication.v1.Content encode(Content content) {
@@ -73,7 +44,7 @@ public final class ContentCodec {
                         .setType(encode(expiry.type()))
                         .setElement(share(expiry.element()))
                         .setPosition(expiry.position())
-                        .setExpiresAt(TimeCodec.timestamp(expiry.millis())));
+                        .setExpiresAt(timestamp(expiry.millis())));
         return message.build();
     }
 
@@ -112,7 +83,7 @@ public final class ContentCodec {
         return map.build();
     }
 
-    static DataType encode(io.dotkv.kernel.types.DataType type) {
+    public static DataType encode(io.dotkv.kernel.types.DataType type) {
         return switch (type) {
             case REGISTER -> DataType.REGISTER;
             case LAST_WRITE -> DataType.LAST_WRITE;
@@ -123,5 +94,16 @@ public final class ContentCodec {
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
         };
+    }
+
+    public static Timestamp timestamp(long millis) {
+        return Timestamp.newBuilder()
+                .setSeconds(Math.floorDiv(millis, 1000))
+                .setNanos(Math.floorMod(millis, 1000) * 1_000_000)
+                .build();
+    }
+
+    private static ByteString share(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 }
