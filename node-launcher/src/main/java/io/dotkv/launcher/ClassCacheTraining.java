@@ -1,6 +1,6 @@
 package io.dotkv.launcher;
 
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package io.dotkv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cli.child.Readiness;
+import io.dotkv.cli.api.process.Readiness;
 import io.dotkv.kernel.testkit.Until;
 import io.grpc.Context;
 import io.grpc.Server;

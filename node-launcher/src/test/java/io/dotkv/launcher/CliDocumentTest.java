@@ -4,8 +4,8 @@ import static io.dotkv.launcher.Repository.all;
 import static io.dotkv.launcher.Repository.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.ExitCode;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Set;

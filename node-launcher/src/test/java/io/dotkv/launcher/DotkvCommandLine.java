@@ -1,6 +1,6 @@
 package io.dotkv.launcher;
 
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import java.util.List;
 
 /** Lets tests of other packages parse command lines without running them. */

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.provider.EngineProvider;

@@ -2,7 +2,7 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

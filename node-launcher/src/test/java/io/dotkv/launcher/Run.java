@@ -1,9 +1,9 @@
 package io.dotkv.launcher;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.output.CheckedOutput;
-import io.dotkv.cli.output.Screen;
+import io.dotkv.cli.api.CheckedOutput;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.Screen;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;

@@ -7,8 +7,8 @@ import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.cli.option.DurationConverter;
 import io.dotkv.client.Client;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Renewable;

@@ -1,9 +1,9 @@
 package io.dotkv.launcher.demo;
 
-import io.dotkv.cli.child.Child;
-import io.dotkv.cli.child.Program;
-import io.dotkv.cli.child.Readiness;
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.process.Child;
+import io.dotkv.cli.api.process.Program;
+import io.dotkv.cli.api.process.Readiness;
 import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.system.PrivateFiles;
 import java.io.IOException;

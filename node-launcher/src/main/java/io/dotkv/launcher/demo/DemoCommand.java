@@ -1,12 +1,12 @@
 package io.dotkv.launcher.demo;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.dotkv.cli.child.Program;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.process.Program;
 import io.dotkv.client.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;

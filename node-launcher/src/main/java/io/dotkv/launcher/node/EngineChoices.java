@@ -1,6 +1,6 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.storage.api.provider.EngineProvider;
 import java.util.Collections;
 import java.util.Enumeration;

@@ -1,12 +1,12 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.UsageException;
-import io.dotkv.cli.option.CredentialOptions;
-import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.CredentialOptions;
+import io.dotkv.cli.api.DurationConverter;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.Endpoint;

@@ -1,8 +1,8 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.option.HostPortConverter;
+import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.wire.HostPort;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.UsageException;
-import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.cli.api.DurationConverter;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.state.MemberRole;

@@ -1,8 +1,8 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.InitialSettings.Logs;
 import io.dotkv.telemetry.live.InitialSettings.Traces;

@@ -1,7 +1,7 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cli.format.UsageException;
-import io.dotkv.cli.option.HostPortConverter;
+import io.dotkv.cli.api.HostPortConverter;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.telemetry.metrics.MetricsSettings;
 import io.dotkv.wire.HostPort;
 import java.net.URI;

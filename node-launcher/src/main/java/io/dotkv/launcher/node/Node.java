@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cli.child.ParentWatch;
-import io.dotkv.cli.format.FileErrors;
-import io.dotkv.cli.posix.Signal;
-import io.dotkv.cli.posix.Signals;
+import io.dotkv.cli.api.FileErrors;
+import io.dotkv.cli.api.process.ParentWatch;
+import io.dotkv.cli.api.process.Signal;
+import io.dotkv.cli.api.process.Signals;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;

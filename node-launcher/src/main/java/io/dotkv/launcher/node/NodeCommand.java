@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.UsageException;
-import io.dotkv.cli.option.HostPortConverter;
+import io.dotkv.cli.api.HostPortConverter;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.server.WireCompression;

@@ -1,6 +1,6 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StreamTokenizer;

@@ -1,7 +1,7 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.cli.format.UsageException;
-import io.dotkv.cli.option.DurationConverter;
+import io.dotkv.cli.api.DurationConverter;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.storage.api.feed.Retention;
 import java.util.ArrayList;

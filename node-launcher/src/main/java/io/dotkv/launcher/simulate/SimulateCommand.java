@@ -1,12 +1,12 @@
 package io.dotkv.launcher.simulate;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.output.Interruption;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Interruption;
 import io.dotkv.simulation.KnownSeeds;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.RunResult;

@@ -9,9 +9,9 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import static io.dotkv.launcher.fuzz.FuzzSteps.same;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.api.DurationConverter;
+import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.keys.BatchItem;
-import io.dotkv.cli.option.DurationConverter;
-import io.dotkv.cli.option.HostPortConverter;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.transfer.DumpEntry;

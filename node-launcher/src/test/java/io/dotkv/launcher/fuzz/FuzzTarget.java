@@ -1,7 +1,7 @@
 package io.dotkv.launcher.fuzz;
 
 import com.sun.management.ThreadMXBean;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.transfer.BadLine;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.grpc.codec.FailureException;

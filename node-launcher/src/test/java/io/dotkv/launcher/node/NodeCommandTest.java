@@ -3,7 +3,7 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.Owner;

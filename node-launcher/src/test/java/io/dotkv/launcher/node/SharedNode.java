@@ -7,7 +7,7 @@ import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.testkit.Until;

@@ -108,7 +108,8 @@ public final class ReplicationGrpcService implements BindableService {
 
     Decoded<KeyContent, ReadResponse> read(ReadRequest request, long deadlineNanos) {
         Operation<KeyContent> read = codec.decode(request, deadlineNanos);
-        return Decoded.read(read, content -> ReplicationAnswerCodec.read(((Operation.ReadContent) read).read(), content));
+        return Decoded.read(
+                read, content -> ReplicationAnswerCodec.read(((Operation.ReadContent) read).read(), content));
     }
 
     private Decoded<?, ExpireResponse> expire(ExpireRequest request, long deadlineNanos) {

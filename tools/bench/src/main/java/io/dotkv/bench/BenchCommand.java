@@ -1,13 +1,13 @@
 package io.dotkv.bench;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.child.Program;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.option.EndpointOption;
-import io.dotkv.cli.option.LevelOption;
-import io.dotkv.cli.output.Interruption;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.EndpointOption;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Interruption;
+import io.dotkv.cli.api.LevelOption;
+import io.dotkv.cli.api.process.Program;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Route;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.dotkv.bench;
 
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.Json;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Locale;

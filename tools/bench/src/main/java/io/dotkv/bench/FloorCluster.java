@@ -1,8 +1,8 @@
 package io.dotkv.bench;
 
-import io.dotkv.cli.child.Child;
-import io.dotkv.cli.child.Program;
-import io.dotkv.cli.child.Readiness;
+import io.dotkv.cli.api.process.Child;
+import io.dotkv.cli.api.process.Program;
+import io.dotkv.cli.api.process.Readiness;
 import io.dotkv.client.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.dotkv.bench;
 
-import io.dotkv.cli.child.ParentWatch;
+import io.dotkv.cli.api.process.ParentWatch;
 import io.dotkv.client.Endpoint;
 import java.io.IOException;
 import java.util.concurrent.Callable;

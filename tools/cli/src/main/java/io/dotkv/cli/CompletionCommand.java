@@ -1,7 +1,7 @@
 package io.dotkv.cli;
 
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
 import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,16 +1,16 @@
 package io.dotkv.cli;
 
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.FileErrors;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.OutputLost;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.backup.BackupException;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.FileErrors;
-import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.UnknownWrite;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.WriteOptions;
-import io.dotkv.cli.output.OutputLost;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.RetryDecision;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 /**
- * The commands of the {@code dotkv} program that talk to a running cluster, one class each.
+ * The commands of {@code dotkv} that call a cluster. {@link io.dotkv.cli.Commands} lists them and makes a program of
+ * them.
  */
 @NullMarked
 package io.dotkv.cli;

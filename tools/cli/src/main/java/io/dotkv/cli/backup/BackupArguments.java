@@ -1,6 +1,6 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.FileErrors;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.FileErrors;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.RetryDecision;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.option.OutputOption;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.client.CallFailed;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.Table;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.Output;
-import io.dotkv.cli.format.Table;
 import io.dotkv.proto.backup.v1.PartitionManifest;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.dotkv.cli.backup;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;

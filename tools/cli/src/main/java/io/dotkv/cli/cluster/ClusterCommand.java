@@ -1,6 +1,6 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.security.JoinTokenCommand;
 import picocli.CommandLine.Command;
 

@@ -1,9 +1,9 @@
 package io.dotkv.cli.cluster;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.cluster;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;

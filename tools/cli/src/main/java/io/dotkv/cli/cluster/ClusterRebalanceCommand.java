@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;

@@ -1,6 +1,6 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.Json;
 import io.dotkv.cli.security.SecurityReport;
 import io.dotkv.client.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
 import com.google.common.collect.ImmutableMap;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.proto.cluster.v1.PlanLayoutResponse;
 import io.dotkv.proto.storage.v1.GetUsageResponse;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
 import com.google.common.base.Strings;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.proto.cluster.v1.AwaitedMember;
 import io.dotkv.proto.cluster.v1.AwaitedReason;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.Table;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.Table;
 import io.dotkv.proto.cluster.v1.AwaitedMember;
 import io.dotkv.proto.cluster.v1.MovePhase;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
 import com.google.common.collect.Maps;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.ClusterSurvey;

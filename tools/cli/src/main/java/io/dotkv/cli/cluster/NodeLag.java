@@ -1,6 +1,6 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.Member;

@@ -1,6 +1,6 @@
 package io.dotkv.cli.cluster;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.MemberSettings;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.feed;
 
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.posix.Inheritance;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.dotkv.cli.feed;
 
 import com.google.protobuf.Timestamp;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.ContentLines;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.LookupCommand;
-import io.dotkv.cli.format.Table;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.option.KeyArgument;

@@ -1,13 +1,13 @@
 package io.dotkv.cli.feed;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.Timestamp;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.FileErrors;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.FileErrors;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.option.KeyForm;

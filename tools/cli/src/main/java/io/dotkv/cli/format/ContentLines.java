@@ -1,6 +1,7 @@
 package io.dotkv.cli.format;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.SetValue;

@@ -1,5 +1,6 @@
 package io.dotkv.cli.format;
 
+import io.dotkv.cli.api.UsageException;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

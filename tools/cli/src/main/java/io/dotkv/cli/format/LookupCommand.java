@@ -1,5 +1,7 @@
 package io.dotkv.cli.format;
 
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
 import picocli.CommandLine.Command;
 
 /** A command that reads one key, which may have no value. */

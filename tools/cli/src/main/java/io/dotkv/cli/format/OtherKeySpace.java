@@ -1,6 +1,7 @@
 package io.dotkv.cli.format;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.Endpoint;

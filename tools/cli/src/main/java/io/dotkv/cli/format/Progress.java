@@ -1,5 +1,7 @@
 package io.dotkv.cli.format;
 
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
 import java.util.concurrent.TimeUnit;
 
 /** Shows how far a command is on standard error: in place on a terminal, and every five seconds otherwise. */

@@ -1,4 +1,4 @@
-/** The output formats of commands: tables, JSON, progress, errors and exit codes. */
+/** What the features share beside the {@code api}: kinds of commands, forms of output, and progress. */
 @NullMarked
 package io.dotkv.cli.format;
 

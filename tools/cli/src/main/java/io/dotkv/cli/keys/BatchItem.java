@@ -1,11 +1,11 @@
 package io.dotkv.cli.keys;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.FileErrors;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.FileErrors;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.transfer.BadLine;
 import io.dotkv.cli.transfer.TextInput;

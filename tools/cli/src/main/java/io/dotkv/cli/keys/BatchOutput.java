@@ -2,13 +2,13 @@ package io.dotkv.cli.keys;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.format.Output;
-import io.dotkv.cli.format.Table;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.RetryDecision;

@@ -1,8 +1,8 @@
 package io.dotkv.cli.keys;
 
+import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.cli.option.LevelOption;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.Client;
 import io.dotkv.proto.replication.v1.Consistency;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.keys;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Channels;

@@ -2,7 +2,7 @@ package io.dotkv.cli.keys;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.dotkv.cli.keys;
 
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import picocli.CommandLine.Option;
 
 /** The option that shows long values completely on a terminal. */

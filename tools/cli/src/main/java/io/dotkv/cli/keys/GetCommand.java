@@ -1,15 +1,15 @@
 package io.dotkv.cli.keys;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.primitives.Booleans;
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.OtherKeySpace;
-import io.dotkv.cli.format.Table;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.NonEmptyText;
 import io.dotkv.client.CallFailed;

@@ -1,11 +1,11 @@
 package io.dotkv.cli.keys;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.option.WriteOptions;
 import io.dotkv.cli.transfer.KeyScan;
 import io.dotkv.client.BatchMethod;

@@ -1,9 +1,9 @@
 package io.dotkv.cli.keys;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.Json;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.Json;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.transfer.KeyScan;

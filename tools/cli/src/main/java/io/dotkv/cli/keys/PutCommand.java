@@ -1,14 +1,14 @@
 package io.dotkv.cli.keys;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.ConditionalCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
 import io.dotkv.cli.format.Output;
-import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UnknownWrite;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.NonEmptyText;

@@ -1,6 +1,6 @@
 package io.dotkv.cli.keys;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
 import picocli.CommandLine.Option;

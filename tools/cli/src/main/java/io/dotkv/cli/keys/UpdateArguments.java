@@ -2,7 +2,7 @@ package io.dotkv.cli.keys;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.proto.replication.v1.FieldChange;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.dotkv.cli.keys;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.Table;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.UnknownWrite;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.KeyArgument;
 import io.dotkv.cli.option.WriteOptions;

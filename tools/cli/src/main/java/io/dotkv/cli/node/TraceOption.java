@@ -1,6 +1,6 @@
 package io.dotkv.cli.node;
 
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import io.dotkv.client.CallTraces;
 import java.util.function.IntSupplier;
 import picocli.CommandLine.Option;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.node;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.Table;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.Table;
 import io.dotkv.client.CallTraces;
 import io.dotkv.proto.node.v1.TraceSpan;
 import java.util.Comparator;

@@ -1,5 +1,7 @@
 package io.dotkv.cli.option;
 
+import io.dotkv.cli.api.CredentialOptions;
+import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.client.Client;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;

@@ -2,6 +2,7 @@ package io.dotkv.cli.option;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.dotkv.cli.api.DurationConverter;
 import java.text.ParseException;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.option;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 

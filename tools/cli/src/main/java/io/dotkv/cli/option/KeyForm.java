@@ -1,10 +1,10 @@
 package io.dotkv.cli.option;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.kernel.Key;
 import java.util.Base64;
 import java.util.HexFormat;

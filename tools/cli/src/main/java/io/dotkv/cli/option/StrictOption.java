@@ -1,6 +1,6 @@
 package io.dotkv.cli.option;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

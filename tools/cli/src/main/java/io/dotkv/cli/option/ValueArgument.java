@@ -1,9 +1,9 @@
 package io.dotkv.cli.option;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.FileErrors;
+import io.dotkv.cli.api.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.dotkv.cli.posix;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import io.dotkv.cli.api.process.Signal;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.dotkv.cli.posix;
 
+import io.dotkv.cli.api.process.Signal;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 

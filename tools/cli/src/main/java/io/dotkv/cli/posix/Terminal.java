@@ -1,5 +1,7 @@
 package io.dotkv.cli.posix;
 
+import io.dotkv.cli.api.process.Signal;
+import io.dotkv.cli.api.process.Signals;
 import java.lang.foreign.Arena;
 
 /** The controlling terminal of this process, if it has one. Only its foreground group may read it. One thread. */

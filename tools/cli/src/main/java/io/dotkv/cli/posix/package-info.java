@@ -1,5 +1,5 @@
 /**
- * What Java's process API lacks, on Linux and macOS. {@link io.dotkv.cli.posix.Signals} catches signals.
+ * What Java's process API lacks, on Linux and macOS. {@link io.dotkv.cli.api.process.Signals} catches signals.
  * {@link io.dotkv.cli.posix.ProcessGroup} runs a command as a job, with the {@link
  * io.dotkv.cli.posix.Inheritance} of this program's caller.
  */

@@ -1,10 +1,10 @@
 package io.dotkv.cli.security;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;

@@ -1,8 +1,8 @@
 package io.dotkv.cli.security;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.CertificateId;

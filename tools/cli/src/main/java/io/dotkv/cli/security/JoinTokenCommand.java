@@ -1,6 +1,6 @@
 package io.dotkv.cli.security;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.security;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Strings;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.User;

@@ -1,8 +1,8 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
-import io.dotkv.cli.format.Table;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.security.v1.Change;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.strict;
 
 import com.google.common.primitives.Booleans;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.proto.strict.v1.Condition;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

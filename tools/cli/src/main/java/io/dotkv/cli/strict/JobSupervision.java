@@ -2,7 +2,7 @@ package io.dotkv.cli.strict;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Range;
-import io.dotkv.cli.posix.Signal;
+import io.dotkv.cli.api.process.Signal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.dotkv.cli.strict;
 
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.ConditionalCommand;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;

@@ -1,15 +1,15 @@
 package io.dotkv.cli.strict;
 
 import com.google.common.collect.Comparators;
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.Table;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Interruption;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.cli.output.Interruption;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.proto.strict.v1.GetHoldersRequest;

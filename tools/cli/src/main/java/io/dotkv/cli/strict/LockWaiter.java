@@ -2,7 +2,7 @@ package io.dotkv.cli.strict;
 
 import com.google.common.collect.Comparators;
 import com.google.protobuf.util.Durations;
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.Console;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Client;
 import io.dotkv.client.KeptLease;

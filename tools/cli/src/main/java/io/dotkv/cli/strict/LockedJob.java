@@ -1,13 +1,13 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.process.Signal;
+import io.dotkv.cli.api.process.Signals;
 import io.dotkv.cli.posix.NotStarted;
 import io.dotkv.cli.posix.ProcessGroup;
 import io.dotkv.cli.posix.QuitSignal;
-import io.dotkv.cli.posix.Signal;
-import io.dotkv.cli.posix.Signals;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;

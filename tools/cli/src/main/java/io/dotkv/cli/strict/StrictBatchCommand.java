@@ -2,7 +2,7 @@ package io.dotkv.cli.strict;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
-import io.dotkv.cli.format.UsageException;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ValueArgument;
 import io.dotkv.proto.strict.v1.BatchRequest;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.dotkv.cli.strict;
 
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
+import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.ConditionalCommand;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.Table;
 import io.dotkv.cli.format.UnknownWrite;
-import io.dotkv.cli.format.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.NonEmptyText;
 import io.dotkv.cli.option.OutputOption;

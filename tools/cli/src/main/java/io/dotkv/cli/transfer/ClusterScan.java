@@ -1,7 +1,7 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.CallFailed;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Client;

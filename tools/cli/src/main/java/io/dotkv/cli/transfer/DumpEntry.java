@@ -2,7 +2,7 @@ package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.dotkv.cli.format.DisplayText;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DataType;

@@ -1,18 +1,18 @@
 package io.dotkv.cli.transfer;
 
-import static io.dotkv.cli.format.UsageException.refuse;
+import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.cli.format.ConsoleCommand;
-import io.dotkv.cli.format.DisplayText;
-import io.dotkv.cli.format.ExitCode;
-import io.dotkv.cli.format.Json;
-import io.dotkv.cli.format.Table;
-import io.dotkv.cli.option.EndpointOption;
-import io.dotkv.cli.option.LevelOption;
+import io.dotkv.cli.api.CheckedOutput;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.EndpointOption;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Interruption;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.LevelOption;
+import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.StrictOption;
-import io.dotkv.cli.output.CheckedOutput;
-import io.dotkv.cli.output.Interruption;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Route;
 import io.dotkv.client.StrictRoute;

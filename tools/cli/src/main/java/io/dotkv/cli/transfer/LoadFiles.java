@@ -1,8 +1,8 @@
 package io.dotkv.cli.transfer;
 
-import io.dotkv.cli.format.Console;
-import io.dotkv.cli.format.FileErrors;
-import io.dotkv.cli.output.CheckedOutput;
+import io.dotkv.cli.api.CheckedOutput;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

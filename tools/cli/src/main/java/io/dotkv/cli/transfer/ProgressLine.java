@@ -1,10 +1,10 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.format.Console;
+import io.dotkv.cli.api.CheckedOutput;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.OutputLost;
 import io.dotkv.cli.format.Progress;
-import io.dotkv.cli.output.CheckedOutput;
-import io.dotkv.cli.output.OutputLost;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.dotkv.cli.strict;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.posix.Signal;
+import io.dotkv.cli.api.process.Signal;
 import io.dotkv.cli.strict.JobSupervision.Periods;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,90 @@
+package io.dotkv.cli.api;
+
+import static io.dotkv.cli.api.UsageException.refuse;
+
+import io.dotkv.client.Credentials;
+import io.dotkv.client.Renewable;
+import io.dotkv.tls.PemFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options for TLS and authentication. No option takes a secret, since other users can list the arguments of a
+ * process.
+ */
+public final class CredentialOptions {
+    @Option(
+            names = "--certs",
+            paramLabel = "FOLDER",
+            defaultValue = "${env:DOTKV_CERTS}",
+            description =
+                    "Use TLS, with ca.crt and optionally tls.crt and tls.key of this folder; also read from DOTKV_CERTS.")
+    private @Nullable Path certs;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            defaultValue = "${env:DOTKV_TOKEN_FILE}",
+            description =
+                    "File with a token or JWT, which may be renewed meanwhile; also read from DOTKV_TOKEN_FILE. DOTKV_TOKEN takes the token itself.")
+    private @Nullable Path tokenFile;
+
+    private @Nullable String token;
+
+    /** The folder of the certificates, or a usage error. */
+    public Path folder() {
+        refuse(certs == null, "this command needs --certs");
+        return Objects.requireNonNull(certs);
+    }
+
+    /** The token at the start of the command; empty for none. */
+    public String token() {
+        if (token == null) {
+            try {
+                token = tokenFile == null
+                        ? checked(System.getenv().getOrDefault("DOTKV_TOKEN", ""), "DOTKV_TOKEN")
+                        : tokenIn(tokenFile);
+            } catch (IOException e) {
+                throw new UsageException((tokenFile == null ? "" : "--token-file: ") + e.getMessage());
+            }
+        }
+        return token;
+    }
+
+    private static String tokenIn(Path file) throws IOException {
+        String text = checked(PemFiles.read(file), file.toString());
+        if (text.isEmpty()) {
+            throw new IOException("the token file " + file + " is empty");
+        }
+        return text;
+    }
+
+    private static String checked(String text, String source) throws IOException {
+        if (!text.strip().matches("[!-~]*")) {
+            throw new IOException(source + " has no token, which is one word of ASCII characters");
+        }
+        return text.strip();
+    }
+
+    /** Credentials that follow their files; a usage error if those are not valid now. */
+    public Credentials read() {
+        String first = token();
+        refuse(
+                certs == null && !first.isEmpty(),
+                "a token is sent over TLS only; add --certs with the folder of ca.crt");
+        Path file = tokenFile;
+        // A pipe can be read only once.
+        Renewable<String> followed = file != null && Files.isRegularFile(file)
+                ? new Renewable<>(first, _ -> tokenIn(file))
+                : Renewable.fixed(first);
+        try {
+            return certs == null ? Credentials.NONE : Credentials.following(certs, followed);
+        } catch (IOException e) {
+            throw new UsageException("--certs: " + e.getMessage());
+        }
+    }
+}

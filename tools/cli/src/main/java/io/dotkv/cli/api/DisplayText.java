@@ -1,0 +1,112 @@
+package io.dotkv.cli.api;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import io.dotkv.proto.replication.v1.Entry;
+import io.dotkv.proto.replication.v1.RegisterValue;
+import io.dotkv.proto.replication.v1.Value;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+
+/**
+ * Formats stored bytes and arguments for people. Every command uses it. What a terminal would obey is caught once more
+ * where it is written, by {@link io.dotkv.cli.api.EscapedOutput}, whoever wrote it.
+ */
+public final class DisplayText {
+    private static final int KILO = 1000;
+
+    private DisplayText() {}
+
+    public static ByteString bytes(Value value) {
+        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
+    }
+
+    public static ByteString bytes(RegisterValue value) {
+        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
+    }
+
+    public static ByteString keyBytes(Entry entry) {
+        return entry.hasRawKey() ? entry.getRawKey() : entry.getKeyBytes();
+    }
+
+    /** Clean UTF-8 without control characters as it is; otherwise base64, named as such. */
+    public static String text(ByteString bytes) {
+        if (bytes.isValidUtf8()) {
+            String text = bytes.toStringUtf8();
+            if (text.codePoints().noneMatch(point -> Character.isISOControl(point) && point != '\n' && point != '\t')) {
+                return text;
+            }
+        }
+        return "base64:" + java.util.Base64.getEncoder().encodeToString(bytes.toByteArray());
+    }
+
+    /** The same, at most so many characters of it; what is cut off is counted. */
+    public static String text(ByteString bytes, int room) {
+        String text = text(bytes);
+        if (text.length() <= room) {
+            return text;
+        }
+        int end = Character.isHighSurrogate(text.charAt(room - 1)) ? room - 1 : room;
+        return text.substring(0, end) + String.format(Locale.ROOT, "… (%,d bytes; --full shows all)", bytes.size());
+    }
+
+    /** The same on one line: line feeds and tabs are written as {@code \n} and {@code \t}. */
+    public static String line(ByteString bytes) {
+        return line(text(bytes));
+    }
+
+    public static String line(String text) {
+        return text.replace("\n", "\\n").replace("\t", "\\t");
+    }
+
+    public static String time(Timestamp time) {
+        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
+                .truncatedTo(ChronoUnit.MILLIS)
+                .toString();
+    }
+
+    public static String count(long number, String one, String many) {
+        return number == 1 ? "1 " + one : String.format(Locale.ROOT, "%,d %s", number, many);
+    }
+
+    /** With separators of thousands. */
+    public static String number(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    /** A progress bar of so many characters between its brackets; empty if the total is 0. */
+    public static String bar(int width, long done, long total) {
+        if (total == 0) {
+            return "";
+        }
+        int full = (int) Math.min(width, width * done / total);
+        return "[" + "#".repeat(full) + " ".repeat(width - full) + "] ";
+    }
+
+    /** A time in one unit. */
+    public static String span(long millis) {
+        long seconds = millis / 1000;
+        if (seconds < 120) {
+            return seconds + " s";
+        }
+        long minutes = seconds / 60;
+        if (minutes < 120) {
+            return minutes + " min";
+        }
+        long hours = minutes / 60;
+        return hours < 48 ? hours + " h" : hours / 24 + " d";
+    }
+
+    /** A number of bytes in the unit that suits it. */
+    public static String size(long bytes) {
+        String[] units = {"B", "kB", "MB", "GB", "TB", "PB"};
+        int unit = 0;
+        double value = (double) bytes;
+        while (value >= KILO && unit < units.length - 1) {
+            value /= KILO;
+            unit++;
+        }
+        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, units[unit]);
+    }
+}

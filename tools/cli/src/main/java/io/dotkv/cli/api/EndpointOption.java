@@ -1,0 +1,54 @@
+package io.dotkv.cli.api;
+
+import static io.dotkv.cli.api.UsageException.refuse;
+
+import io.dotkv.client.Endpoint;
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The option for the nodes to call. */
+public final class EndpointOption {
+    /** Where {@code dotkv demo} listens. */
+    static final String DEFAULT = "localhost:3001,localhost:3002,localhost:3003";
+
+    @Option(
+            names = {"-e", "--endpoint"},
+            paramLabel = "HOST:PORT[,...]",
+            defaultValue = "${env:DOTKV_ENDPOINT:-" + DEFAULT + "}",
+            converter = Converter.class,
+            description = "Nodes to connect to, tried in this order; also read from DOTKV_ENDPOINT. Default: " + DEFAULT
+                    + ".")
+    private List<Endpoint> endpoints = List.of();
+
+    @Mixin
+    private CredentialOptions credentials = new CredentialOptions();
+
+    public CredentialOptions credentials() {
+        return credentials;
+    }
+
+    /** The endpoints: at least one. */
+    public List<Endpoint> all() {
+        return endpoints;
+    }
+
+    /** The endpoint, where a command needs exactly one. */
+    public Endpoint only(String why) {
+        refuse(endpoints.size() != 1, why + ": give one --endpoint, not " + endpoints.size());
+        return endpoints.getFirst();
+    }
+
+    /** Reads what {@code Endpoint.parseAll} reads. */
+    static final class Converter implements ITypeConverter<List<Endpoint>> {
+        @Override
+        public List<Endpoint> convert(String text) {
+            try {
+                return Endpoint.parseAll(text);
+            } catch (IllegalArgumentException refused) {
+                throw new picocli.CommandLine.TypeConversionException(refused.getMessage());
+            }
+        }
+    }
+}
