@@ -30,17 +30,9 @@ class DocumentsTest {
     private static final Pattern MAKE = Pattern.compile("\\bmake ([a-z][a-z-]*)");
     private static final Pattern TARGET = Pattern.compile("(?m)^([a-z][a-z -]*):");
 
-    /** Of gRPC, of the JDK, and of names that a document explains. */
-    private static final Set<String> OF_OTHERS = Set.of(
-            "BadRequest",
-            "DeadlineExceeded",
-            "ErrorInfo",
-            "ManagedChannel",
-            "NoDefects",
-            "OutOfMemoryError",
-            "RetryInfo",
-            "ThreadMXBean",
-            "TimeGoesOn");
+    /** Of gRPC and of the JDK. */
+    private static final Set<String> OF_OTHERS =
+            Set.of("BadRequest", "ErrorInfo", "OutOfMemoryError", "RetryInfo", "ServiceLoader");
 
     private static List<Path> documents() {
         return files(path -> path.toString().endsWith(".md"));
