@@ -20,6 +20,10 @@
       <artifactId>proto</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>wire</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>

@@ -7,6 +7,7 @@ import com.google.rpc.ErrorInfo;
 import io.dotkv.cluster.api.NotAgreedException;
 import io.dotkv.cluster.api.PeerRefusedException;
 import io.dotkv.cluster.api.PeerRefusedException.Reason;
+import io.dotkv.wire.ErrorStatus;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionException;
 
 /** Maps the failures of the layer to gRPC statuses. The reason is sent in {@link ErrorInfo}. */
 final class Refusals {
-    private static final String DOMAIN = "dotkv";
 
     private Refusals() {}
 
@@ -50,14 +50,8 @@ final class Refusals {
     }
 
     private static StatusException precondition(String reason, String sentence) {
-        return StatusProto.toStatusException(com.google.rpc.Status.newBuilder()
-                .setCode(Code.FAILED_PRECONDITION_VALUE)
-                .setMessage(sentence)
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason(reason)
-                        .setDomain(DOMAIN)
-                        .build()))
-                .build());
+        return StatusProto.toStatusException(
+                ErrorStatus.of(Code.FAILED_PRECONDITION, reason, sentence).build());
     }
 
     /** The reply to a call, whose failures are those that the other node meant. */

@@ -1,13 +1,12 @@
 package io.dotkv.tls;
 
 import com.google.protobuf.Any;
-import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.WriteOutcome;
+import io.dotkv.wire.ErrorStatus;
 
 /** A call that is refused before anything was done. The message is a sentence for the caller. */
 public final class DeniedException extends RuntimeException {
@@ -56,20 +55,12 @@ public final class DeniedException extends RuntimeException {
 
     /** With its details. Only the code ABORTED leaves the outcome open. */
     public Status status() {
-        Status.Builder status = Status.newBuilder()
-                .setCode(code.getNumber())
-                .setMessage(String.valueOf(getMessage()))
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason(reason)
-                        .setDomain("dotkv")
-                        .build()))
+        Status.Builder status = ErrorStatus.of(code, reason, String.valueOf(getMessage()))
                 .addDetails(Any.pack(WriteOutcome.newBuilder()
                         .setOutcome(code == Code.ABORTED ? Outcome.UNKNOWN : Outcome.NOT_APPLIED)
                         .build()));
         if (retryMillis > 0) {
-            status.addDetails(Any.pack(RetryInfo.newBuilder()
-                    .setRetryDelay(Durations.fromMillis(retryMillis))
-                    .build()));
+            status.addDetails(ErrorStatus.retryAfter(retryMillis));
         }
         return status.build();
     }

@@ -1,8 +1,6 @@
 package io.dotkv.wire;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
-import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.proto.replication.v1.CounterValue;
@@ -42,9 +40,9 @@ public final class ContentCodec {
         content.expiries()
                 .forEach(expiry -> message.addExpiriesBuilder()
                         .setType(encode(expiry.type()))
-                        .setElement(share(expiry.element()))
+                        .setElement(AlgebraCodec.encode(expiry.element()))
                         .setPosition(expiry.position())
-                        .setExpiresAt(timestamp(expiry.millis())));
+                        .setExpiresAt(AlgebraCodec.timestamp(expiry.millis())));
         return message.build();
     }
 
@@ -55,7 +53,7 @@ public final class ContentCodec {
     }
 
     private static RegisterValue register(Bytes value) {
-        ByteString bytes = share(value);
+        ByteString bytes = AlgebraCodec.encode(value);
         return bytes.isValidUtf8()
                 ? RegisterValue.newBuilder().setValueBytes(bytes).build()
                 : RegisterValue.newBuilder().setRawValue(bytes).build();
@@ -64,7 +62,7 @@ public final class ContentCodec {
     public static SetValue set(SortedSet<Bytes> elements) {
         SetValue.Builder set = SetValue.newBuilder();
         for (Bytes element : elements) {
-            ByteString bytes = share(element);
+            ByteString bytes = AlgebraCodec.encode(element);
             if (bytes.isValidUtf8()) {
                 set.addElementsBytes(bytes);
             } else {
@@ -94,16 +92,5 @@ public final class ContentCodec {
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
         };
-    }
-
-    public static Timestamp timestamp(long millis) {
-        return Timestamp.newBuilder()
-                .setSeconds(Math.floorDiv(millis, 1000))
-                .setNanos(Math.floorMod(millis, 1000) * 1_000_000)
-                .build();
-    }
-
-    private static ByteString share(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 }

@@ -4,10 +4,8 @@ import static io.dotkv.tls.DeniedException.require;
 
 import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
-import com.google.protobuf.Any;
 import com.google.protobuf.util.Timestamps;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.security.v1.ExportPolicyRequest;
@@ -35,6 +33,7 @@ import io.dotkv.tls.DeniedException;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.RevocationList;
 import io.dotkv.tls.Secrets;
+import io.dotkv.wire.ErrorStatus;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -192,6 +191,13 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         }
     }
 
+    private static Status notAgreed(Throwable failure) {
+        String why = Throwables.getRootCause(failure).getMessage();
+        return ErrorStatus.of(
+                        Code.UNAVAILABLE, "NOT_AGREED", "The cluster register has not confirmed the policy: " + why)
+                .build();
+    }
+
     private static <R> void answer(StreamObserver<R> out, Supplier<CompletionStage<R>> operation) {
         var _ = CompletableFuture.completedFuture(operation)
                 .thenCompose(Supplier::get)
@@ -203,16 +209,7 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
                         out.onError(StatusProto.toStatusRuntimeException(
                                 failure.getCause() instanceof DeniedException denial
                                         ? denial.status()
-                                        : Status.newBuilder()
-                                                .setCode(Code.UNAVAILABLE_VALUE)
-                                                .setMessage("The cluster register has not confirmed the policy: "
-                                                        + Throwables.getRootCause(failure)
-                                                                .getMessage())
-                                                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                                                        .setDomain("dotkv")
-                                                        .setReason("NOT_AGREED")
-                                                        .build()))
-                                                .build()));
+                                        : notAgreed(failure)));
                     }
                 });
     }

@@ -1,20 +1,18 @@
 package io.dotkv.server.limits;
 
 import com.google.protobuf.Any;
-import com.google.protobuf.Duration;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.WriteOutcome;
+import io.dotkv.wire.ErrorStatus;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Set;
 
 /** What a client is told when the network memory has no room for its request, or for the answer. */
 public final class NoRoom {
-    private static final int RETRY_NANOS = 200_000_000;
+    private static final long RETRY_MILLIS = 200;
     private static final Set<String> WRITE_BATCHES = Set.of(
             ReplicationServiceGrpc.getPutManyMethod().getFullMethodName(),
             ReplicationServiceGrpc.getDeleteManyMethod().getFullMethodName());
@@ -48,15 +46,7 @@ public final class NoRoom {
     }
 
     private static com.google.rpc.Status.Builder status(String sentence) {
-        return com.google.rpc.Status.newBuilder()
-                .setCode(Code.RESOURCE_EXHAUSTED_VALUE)
-                .setMessage(sentence)
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason("OVERLOADED")
-                        .setDomain("dotkv")
-                        .build()))
-                .addDetails(Any.pack(RetryInfo.newBuilder()
-                        .setRetryDelay(Duration.newBuilder().setNanos(RETRY_NANOS))
-                        .build()));
+        return ErrorStatus.of(Code.RESOURCE_EXHAUSTED, "OVERLOADED", sentence)
+                .addDetails(ErrorStatus.retryAfter(RETRY_MILLIS));
     }
 }

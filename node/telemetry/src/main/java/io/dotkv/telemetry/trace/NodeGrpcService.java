@@ -1,9 +1,6 @@
 package io.dotkv.telemetry.trace;
 
-import com.google.protobuf.Any;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.Status;
 import io.dotkv.proto.node.v1.GetConfigRequest;
 import io.dotkv.proto.node.v1.GetConfigResponse;
 import io.dotkv.proto.node.v1.GetTraceRequest;
@@ -13,6 +10,7 @@ import io.dotkv.proto.node.v1.SetConfigRequest;
 import io.dotkv.proto.node.v1.SetConfigResponse;
 import io.dotkv.proto.node.v1.TraceSpan;
 import io.dotkv.telemetry.live.LiveSettings;
+import io.dotkv.wire.ErrorStatus;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
@@ -108,14 +106,7 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     private static StatusRuntimeException invalid(String sentence) {
-        ErrorInfo reason = ErrorInfo.newBuilder()
-                .setDomain("dotkv")
-                .setReason("INVALID_REQUEST")
-                .build();
-        return StatusProto.toStatusRuntimeException(Status.newBuilder()
-                .setCode(Code.INVALID_ARGUMENT_VALUE)
-                .setMessage(sentence)
-                .addDetails(Any.pack(reason))
+        return StatusProto.toStatusRuntimeException(ErrorStatus.of(Code.INVALID_ARGUMENT, "INVALID_REQUEST", sentence)
                 .build());
     }
 }

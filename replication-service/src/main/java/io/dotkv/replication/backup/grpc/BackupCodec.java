@@ -20,7 +20,7 @@ import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.storage.api.RowPage.KeyedRow;
-import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

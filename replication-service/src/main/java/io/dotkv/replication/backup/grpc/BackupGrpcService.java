@@ -24,7 +24,7 @@ import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.grpc.stream.AnswerStream;
 import io.dotkv.storage.api.RowPage.KeyedRow;
-import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import io.dotkv.wire.AlgebraCodec;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;

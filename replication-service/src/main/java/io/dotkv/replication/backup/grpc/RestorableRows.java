@@ -10,7 +10,7 @@ import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Proposal;
-import io.dotkv.storage.grpc.codec.AlgebraCodec;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.Optional;
 

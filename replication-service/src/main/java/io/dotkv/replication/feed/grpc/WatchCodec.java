@@ -15,12 +15,12 @@ import io.dotkv.replication.api.GroupUser;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.api.WatchAnswer;
-import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.replication.strict.grpc.TransactionCodec;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ContentCodec;
 import java.util.Optional;
 
@@ -96,7 +96,7 @@ final class WatchCodec {
         Change.Builder message =
                 named(change.key().bytes(), change.partition(), change.dot()).setKind(Kind.DELETED);
         if (change.wallMillis() != 0) {
-            message.setTime(ContentCodec.timestamp(change.wallMillis()));
+            message.setTime(AlgebraCodec.timestamp(change.wallMillis()));
         }
         if (!change.content().isEmpty()) {
             message.setKind(Kind.WRITTEN).setContent(ContentCodec.encode(change.content()));
@@ -111,7 +111,7 @@ final class WatchCodec {
     }
 
     private static Change.Builder named(Bytes name, PartitionId partition, Optional<Dot> dot) {
-        ByteString key = ReplicationAnswerCodec.share(name);
+        ByteString key = AlgebraCodec.encode(name);
         Change.Builder message = Change.newBuilder()
                 .setId(dot.map(event -> partition.number() + "/" + event).orElse(""));
         return key.isValidUtf8() ? message.setKeyBytes(key) : message.setRawKey(key);

@@ -2,8 +2,6 @@ package io.dotkv.replication.grpc.codec;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -29,6 +27,7 @@ import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.route.KeyText;
+import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ContentCodec;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +128,7 @@ public final class ReplicationAnswerCodec {
         Form form = request.getForm();
         for (ScanPage.Entry each : scanned.entries()) {
             Entry.Builder entry = Entry.newBuilder();
-            ByteString key = share(each.key().bytes());
+            ByteString key = AlgebraCodec.encode(each.key().bytes());
             if (isText(key, form)) {
                 entry.setKeyBytes(text(key, each.key(), "name"));
             } else {
@@ -158,11 +157,11 @@ public final class ReplicationAnswerCodec {
 
         Value.Builder value = Value.newBuilder()
                 .setDot(leaf.dot().toString())
-                .setWrittenAt(ContentCodec.timestamp(leaf.time().millis()));
+                .setWrittenAt(AlgebraCodec.timestamp(leaf.time().millis()));
         if (leaf.expiresMillis() != 0) {
-            value.setExpiresAt(ContentCodec.timestamp(leaf.expiresMillis()));
+            value.setExpiresAt(AlgebraCodec.timestamp(leaf.expiresMillis()));
         }
-        ByteString payload = share(leaf.payload());
+        ByteString payload = AlgebraCodec.encode(leaf.payload());
         if (isText(payload, form)) {
             value.setValueBytes(text(payload, key, "value"));
         } else {
@@ -187,10 +186,5 @@ public final class ReplicationAnswerCodec {
                             + " was requested as text and is not UTF-8. Request the form RAW, or none."));
         }
         return bytes;
-    }
-
-    /** Kernel bytes never change, so that they need not be copied. */
-    public static ByteString share(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 }

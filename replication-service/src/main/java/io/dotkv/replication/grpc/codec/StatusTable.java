@@ -3,22 +3,19 @@ package io.dotkv.replication.grpc.codec;
 import com.google.protobuf.Any;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
-import com.google.rpc.ErrorInfo;
-import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.dotkv.kernel.Dot;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
+import io.dotkv.wire.ErrorStatus;
 import java.util.List;
 
 /** Writes each failure as a gRPC status with its error details. */
 public final class StatusTable {
 
     /** The domain of every reason. */
-    private static final String DOMAIN = "dotkv";
-
     private StatusTable() {}
 
     /** A denial always says that nothing was done, unless its operation had begun. */
@@ -58,17 +55,9 @@ public final class StatusTable {
     }
 
     private static Status.Builder begin(Failure failure) {
-        Status.Builder status = Status.newBuilder()
-                .setCode(Code.valueOf(failure.code().name()).getNumber())
-                .setMessage(failure.message())
-                .addDetails(Any.pack(ErrorInfo.newBuilder()
-                        .setReason(failure.name())
-                        .setDomain(DOMAIN)
-                        .build()));
+        Status.Builder status = ErrorStatus.of(Code.valueOf(failure.code().name()), failure.name(), failure.message());
         if (failure.retryMillis() > 0) {
-            status.addDetails(Any.pack(RetryInfo.newBuilder()
-                    .setRetryDelay(TimeCodec.duration(failure.retryMillis()))
-                    .build()));
+            status.addDetails(ErrorStatus.retryAfter(failure.retryMillis()));
         }
         if (failure.detail() instanceof Failure.Violations(List<Failure.Violation> violations)) {
             BadRequest.Builder fields = BadRequest.newBuilder();

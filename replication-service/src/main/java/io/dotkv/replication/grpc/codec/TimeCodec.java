@@ -12,13 +12,6 @@ public final class TimeCodec {
 
     private TimeCodec() {}
 
-    public static Duration duration(long millis) {
-        return Duration.newBuilder()
-                .setSeconds(millis / 1000)
-                .setNanos((int) (millis % 1000) * 1_000_000)
-                .build();
-    }
-
     static long millis(Timestamp time) {
         return time.getSeconds() * 1000 + time.getNanos() / 1_000_000;
     }

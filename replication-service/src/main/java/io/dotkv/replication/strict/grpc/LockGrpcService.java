@@ -20,6 +20,7 @@ import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
+import io.dotkv.wire.AlgebraCodec;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
@@ -52,7 +53,7 @@ public record LockGrpcService(Rpcs rpcs) implements BindableService {
                 check.passed(new LockOperation.Grant(ttlMillis, deadlineNanos)),
                 lease -> GrantResponse.newBuilder()
                         .setLease(lease.id())
-                        .setTtl(TimeCodec.duration(lease.ttlMillis()))
+                        .setTtl(AlgebraCodec.duration(lease.ttlMillis()))
                         .build());
     }
 
@@ -61,7 +62,7 @@ public record LockGrpcService(Rpcs rpcs) implements BindableService {
         return Decoded.write(
                 check.passed(new LockOperation.KeepAlive(lease(request.getLease(), check), deadlineNanos)),
                 lease -> KeepAliveResponse.newBuilder()
-                        .setTtl(TimeCodec.duration(lease.ttlMillis()))
+                        .setTtl(AlgebraCodec.duration(lease.ttlMillis()))
                         .build());
     }
 

@@ -13,11 +13,11 @@ import io.dotkv.proto.strict.v1.Operation;
 import io.dotkv.proto.strict.v1.PutRequest;
 import io.dotkv.proto.strict.v1.Result;
 import io.dotkv.replication.api.StrictOperation;
-import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.TimeCodec;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -165,17 +165,17 @@ public final class TransactionCodec {
         return entry.value()
                 .map(value -> entry(entry.key(), value))
                 .orElseGet(() -> Entry.newBuilder()
-                        .setKeyBytes(ReplicationAnswerCodec.share(entry.key()))
+                        .setKeyBytes(AlgebraCodec.encode(entry.key()))
                         .setVersion(0)
                         .build());
     }
 
     public static Entry entry(Bytes key, Group.Entry entry) {
-        Entry.Builder message = Entry.newBuilder().setKeyBytes(ReplicationAnswerCodec.share(key));
-        ByteString value = ReplicationAnswerCodec.share(entry.value());
+        Entry.Builder message = Entry.newBuilder().setKeyBytes(AlgebraCodec.encode(key));
+        ByteString value = AlgebraCodec.encode(entry.value());
         (value.isValidUtf8() ? message.setValueBytes(value) : message.setRawValue(value)).setVersion(entry.version());
         if (entry.ttlMillis() != 0) {
-            message.setTtl(TimeCodec.duration(entry.ttlMillis()));
+            message.setTtl(AlgebraCodec.duration(entry.ttlMillis()));
         }
         return message.build();
     }

@@ -13,6 +13,7 @@ import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -10,6 +10,7 @@ import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.FeedPosition;
 import io.dotkv.storage.api.feed.KeyChange;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

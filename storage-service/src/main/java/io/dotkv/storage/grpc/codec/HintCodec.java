@@ -8,6 +8,7 @@ import io.dotkv.proto.storage.v1.NextHintsResponse;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.HintPage.Hint;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

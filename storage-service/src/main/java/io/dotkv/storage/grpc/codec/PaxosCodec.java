@@ -19,6 +19,7 @@ import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.storage.api.strict.ProposalAges;
 import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.api.strict.TransactionId;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -24,6 +24,7 @@ import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

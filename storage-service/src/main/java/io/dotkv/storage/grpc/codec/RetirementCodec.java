@@ -7,6 +7,7 @@ import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.PartitionEnd;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -24,6 +24,7 @@ import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

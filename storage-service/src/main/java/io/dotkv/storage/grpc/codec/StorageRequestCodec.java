@@ -21,6 +21,7 @@ import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.ScanRange;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -11,6 +11,7 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,9 @@
-package io.dotkv.storage.grpc.codec;
+package io.dotkv.wire;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -17,7 +19,6 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ActorDots;
 import io.dotkv.proto.storage.v1.Floor;
-import io.dotkv.wire.UnaryReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ public final class AlgebraCodec {
         return Bytes.wrap(taker.array);
     }
 
-    static Key decodeKey(ByteString key) throws MalformedException {
+    public static Key decodeKey(ByteString key) throws MalformedException {
         try {
             return new Key(decode(key));
         } catch (IllegalArgumentException e) {
@@ -242,8 +243,22 @@ public final class AlgebraCodec {
         return leaves;
     }
 
+    public static Timestamp timestamp(long millis) {
+        return Timestamp.newBuilder()
+                .setSeconds(Math.floorDiv(millis, 1000))
+                .setNanos(Math.floorMod(millis, 1000) * 1_000_000)
+                .build();
+    }
+
+    public static Duration duration(long millis) {
+        return Duration.newBuilder()
+                .setSeconds(millis / 1000)
+                .setNanos((int) (millis % 1000) * 1_000_000)
+                .build();
+    }
+
     /** A wall time or a duration, of at most 48 bits. */
-    static long millis(long millis) throws MalformedException {
+    public static long millis(long millis) throws MalformedException {
         if (millis >>> 48 != 0) {
             throw new MalformedException("a time is too large: " + Long.toUnsignedString(millis) + " ms");
         }
@@ -251,7 +266,7 @@ public final class AlgebraCodec {
     }
 
     /** Decodes each message. A value that refuses what it is made of makes the message malformed. */
-    static <M, T> List<T> decodeAll(List<M> messages, UnaryReply.Decode<M, T> one) throws MalformedException {
+    public static <M, T> List<T> decodeAll(List<M> messages, UnaryReply.Decode<M, T> one) throws MalformedException {
         List<T> decoded = new ArrayList<>(messages.size());
         try {
             for (M message : messages) {
@@ -263,7 +278,7 @@ public final class AlgebraCodec {
         return decoded;
     }
 
-    static MalformedException malformed(IllegalArgumentException e) {
+    public static MalformedException malformed(IllegalArgumentException e) {
         return new MalformedException(String.valueOf(e.getMessage()));
     }
 
