@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -20,16 +21,20 @@ import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.FileWriter;
 import java.io.RandomAccessFile;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which module may know which, and what the cores may not call. A rule that matches no class fails. */
@@ -64,6 +69,9 @@ class ArchitectureTest {
 
     private static final JavaClasses EVERYTHING = MainCode.ALL;
 
+    private static final List<Path> SOURCES =
+            Repository.files(path -> path.toString().matches(".*/src/main/java/io/dotkv/.*\\.java"));
+
     private static final DescribedPredicate<JavaClass> CORES =
             resideInAPackage("io.dotkv..").and(not(resideInAnyPackage(SHELLS))).as("core packages");
 
@@ -80,31 +88,130 @@ class ArchitectureTest {
     private static final Set<String> ITERATES =
             Set.of("entrySet", "forEach", "iterator", "keySet", "stream", "toArray", "values");
 
-    static Stream<Arguments> modules() {
-        return Stream.of(
-                Arguments.of("kernel", List.of()),
-                Arguments.of("wire", List.of("kernel", "proto")),
-                Arguments.of("storage", List.of("kernel", "proto", "wire")),
-                Arguments.of("engine", List.of("kernel", "storage.api")),
-                Arguments.of("gossip", List.of("kernel", "proto", "wire")),
-                Arguments.of("cluster", List.of("kernel", "proto", "wire", "gossip")),
-                Arguments.of("replication", List.of("kernel", "proto", "wire", "cluster", "storage")),
-                Arguments.of("node", List.of("kernel", "storage", "gossip", "cluster", "replication")),
-                Arguments.of("simulation", List.of("kernel", "storage", "gossip", "cluster", "replication", "node")));
+    static final List<String> LAYERS = List.of("storage", "gossip", "cluster", "replication");
+
+    /** What creates the implementations of layers. {@code node} is the package of {@code NodeAssembly}. */
+    private static final String COMPOSERS = "launcher node simulation";
+
+    /** For each package of a module, which others it may know. */
+    private static final Map<String, String> BELOW = Map.ofEntries(
+            entry("kernel", ""),
+            entry("wire", "kernel proto"),
+            entry("tls", "kernel proto wire"),
+            entry("storage", "kernel proto wire"),
+            entry("gossip", "kernel proto wire"),
+            entry("cluster", "kernel proto wire gossip"),
+            entry("replication", "kernel proto wire storage cluster"),
+            entry("node", "kernel storage gossip cluster replication"),
+            entry("engine.rocksdb", "kernel storage"),
+            entry("client", "kernel proto wire tls"),
+            entry("cli", "kernel proto wire tls client"),
+            entry("bench", "proto client cli"),
+            entry("server", "kernel proto wire tls"),
+            entry("security", "kernel proto wire tls cluster replication server"),
+            entry("telemetry", "kernel proto wire tls storage gossip cluster replication server security"),
+            entry("simulation", "kernel storage gossip cluster replication node"),
+            entry(
+                    "launcher",
+                    "kernel proto wire tls storage gossip cluster replication node client cli bench server security telemetry simulation"));
+
+    /** One has only generated classes, the other only tests. */
+    private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "system-tests");
+
+    private static String[] packages(String names) {
+        return Stream.of(names.strip().split(" ", -1))
+                .map(name -> "io.dotkv." + name + "..")
+                .toArray(String[]::new);
+    }
+
+    static Set<String> modules() {
+        return Repository.all(
+                Pattern.compile("<module>(.*)</module>"), Repository.text(Repository.ROOT.resolve("pom.xml")));
+    }
+
+    private static boolean isIn(Path source, String names) {
+        return Stream.of(names.split(" ", -1))
+                .anyMatch(name -> source.toString().contains("/java/io/dotkv/" + name.replace('.', '/') + "/"));
     }
 
     @ParameterizedTest
     @MethodSource("modules")
-    void arrowsPointDownOnly(String module, List<String> below) {
-        String[] known = Stream.concat(Stream.of(module), below.stream())
-                .map(name -> "io.dotkv." + name + "..")
-                .toArray(String[]::new);
+    void everyModuleHasARule(String module) {
+        List<Path> sources = SOURCES.stream()
+                .filter(source -> source.startsWith(Repository.ROOT.resolve(module)))
+                .toList();
+        assertThat(sources.isEmpty()).as("has no main sources").isEqualTo(WITHOUT_MAIN_SOURCES.contains(module));
+        assertThat(sources)
+                .as("sources in a package without a rule")
+                .filteredOn(source -> !isIn(source, String.join(" ", BELOW.keySet())))
+                .isEmpty();
+    }
+
+    static Set<String> ruled() {
+        return new TreeSet<>(BELOW.keySet());
+    }
+
+    @ParameterizedTest
+    @MethodSource("ruled")
+    void arrowsPointDownOnly(String name) {
         check(classes()
                 .that()
-                .resideInAPackage("io.dotkv." + module + "..")
+                .resideInAnyPackage(packages(name))
                 .should()
-                .onlyDependOnClassesThat(not(resideInAPackage("io.dotkv..")).or(resideInAnyPackage(known)))
-                .because("a module knows only the modules below it: " + below));
+                .onlyDependOnClassesThat(not(resideInAPackage("io.dotkv.."))
+                        .or(resideInAnyPackage(packages(name + " " + BELOW.get(name)))))
+                .because("a module knows only the modules below it"));
+    }
+
+    @ParameterizedTest
+    @FieldSource("LAYERS")
+    void othersKnowOnlyTheApiOfALayer(String layer) {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages(packages(layer + " " + COMPOSERS))
+                .should()
+                .dependOnClassesThat(behindTheApiOf(layer))
+                .because("only code that composes layers knows their implementations"));
+    }
+
+    @ParameterizedTest
+    @FieldSource("LAYERS")
+    void theApiOfALayerKnowsNothingElseOfIt(String layer) {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(packages(layer + ".api"))
+                .should()
+                .dependOnClassesThat(behindTheApiOf(layer))
+                .because("what it knew would be part of the surface"));
+    }
+
+    /** The compiler inlines constants, so that class files do not show whose they are. */
+    @ParameterizedTest
+    @FieldSource("LAYERS")
+    void constantsBehindTheApiOfALayerAreNotImportedEither(String layer) {
+        Pattern inner = Pattern.compile("import (static )?io\\.dotkv\\." + layer + "\\.(?!api\\.)");
+        assertThat(SOURCES)
+                .filteredOn(source -> isIn(source, layer + ".api") || !isIn(source, layer + " " + COMPOSERS))
+                .isNotEmpty()
+                .filteredOn(source -> inner.matcher(Repository.text(source)).find())
+                .isEmpty();
+    }
+
+    private static DescribedPredicate<JavaClass> behindTheApiOf(String layer) {
+        return resideInAnyPackage(packages(layer)).and(not(resideInAnyPackage(packages(layer + ".api"))));
+    }
+
+    @Test
+    void onlyCommandsKnowPicocli() {
+        check(classes()
+                .that(DescribedPredicate.describe(
+                        "know picocli",
+                        (JavaClass type) -> type.getDirectDependenciesFromSelf().stream()
+                                .anyMatch(
+                                        used -> used.getTargetClass().getName().startsWith("picocli."))))
+                .should()
+                .resideInAnyPackage(packages("launcher cli bench"))
+                .because("other modules are given settings, not options"));
     }
 
     @Test
