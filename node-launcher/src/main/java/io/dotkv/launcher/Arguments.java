@@ -29,8 +29,6 @@ final class Arguments {
 
     /** An argument that cannot be taken; the message is a sentence for the person who typed it. */
     static final class NotText extends Exception {
-        private static final long serialVersionUID = 1;
-
         private NotText(int index, String shown) {
             super("argument " + (index + 1) + ", " + shown
                     + ", is not UTF-8. Write a key in hexadecimal with --raw-key hex, and give a value by --file or"

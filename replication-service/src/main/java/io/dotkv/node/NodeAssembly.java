@@ -68,8 +68,6 @@ public final class NodeAssembly implements AutoCloseable {
 
     /** The cluster layer has stopped: its state cannot be saved, or the node is a member no more. */
     public static final class ClusterStoppedException extends IllegalStateException {
-        private static final long serialVersionUID = 1;
-
         ClusterStoppedException(String why) {
             super(why);
         }

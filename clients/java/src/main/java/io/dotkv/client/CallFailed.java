@@ -21,8 +21,6 @@ import javax.net.ssl.SSLException;
  * unknown.
  */
 public final class CallFailed extends Exception {
-    private static final long serialVersionUID = 1;
-
     /** What a call does to the cluster. */
     public enum Kind {
         READ,

@@ -5,8 +5,6 @@ import java.util.Optional;
 
 /** A change of the agreed state was not made, or its outcome is unknown. The message is a sentence for people. */
 public final class NotAgreedException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     private final ProposalOutcome decision;
 
     public NotAgreedException(ProposalOutcome decision, String sentence) {

@@ -2,8 +2,6 @@ package io.dotkv.cluster.api;
 
 /** A node refused a call, with a reason for programs and an explanation for people. */
 public final class PeerRefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     /** Why. */
     public enum Reason {
         /** The two nodes belong to different clusters. */

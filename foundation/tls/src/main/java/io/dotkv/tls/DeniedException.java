@@ -10,8 +10,6 @@ import io.dotkv.wire.ErrorStatus;
 
 /** A call that is refused before anything was done. The message is a sentence for the caller. */
 public final class DeniedException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     private final Code code;
     private final String reason;
     private final long retryMillis;

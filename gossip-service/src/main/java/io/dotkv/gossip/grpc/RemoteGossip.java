@@ -127,8 +127,6 @@ public final class RemoteGossip implements Gossip {
 
     /** As many subjects as a topic can have at a time; of more, the one heard of longest ago is forgotten. */
     private static final class LatestVersions extends LinkedHashMap<String, Version> {
-        private static final long serialVersionUID = 1;
-
         LatestVersions() {
             super(16, 0.75f, true);
         }

@@ -38,14 +38,4 @@ public record ScrubReport(
 
     /** Something that was found in a partition, as a sentence. */
     public record Finding(PartitionId partition, String sentence) {}
-
-    /** Whether damage was found. */
-    public boolean isDamageFound() {
-        return damagedRows + unreadable + differences > 0;
-    }
-
-    /** Whether all of it was mended. */
-    public boolean isAllMended() {
-        return unreadable == 0 && mended >= damagedRows + differences;
-    }
 }

@@ -68,7 +68,6 @@ public final class TokenCodec {
 
     /** A token that is not taken, with the reason. */
     public static final class RefusedException extends Exception {
-        private static final long serialVersionUID = 1;
         private final Reason reason;
 
         RefusedException(Reason reason, String message) {

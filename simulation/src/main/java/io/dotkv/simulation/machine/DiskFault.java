@@ -4,8 +4,6 @@ import io.dotkv.storage.api.engine.EngineException;
 
 /** A disk failure that the run injected. Any other failure of a storage is a defect. */
 final class DiskFault extends EngineException {
-    private static final long serialVersionUID = 1;
-
     DiskFault(String message) {
         super(message);
     }

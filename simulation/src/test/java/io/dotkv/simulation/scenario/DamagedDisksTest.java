@@ -171,7 +171,7 @@ class DamagedDisksTest {
                     .isEqualTo(row(c.node("n1"), CART).leaves());
         }
         ScrubReport after = scrub(c.node("n2"));
-        assertThat(after.isDamageFound()).as(after.toString()).isFalse();
+        assertThat(isDamageFound(after)).as(after.toString()).isFalse();
         assertThat(after.partitionsNotCompared()).isZero();
     }
 
@@ -221,7 +221,7 @@ class DamagedDisksTest {
     void anUndamagedClusterHasNoDifferences() {
         start();
         ScrubReport report = scrub(c.node("n3"));
-        assertThat(report.isDamageFound()).isFalse();
+        assertThat(isDamageFound(report)).isFalse();
         assertThat(report.partitionsDone()).isEqualTo(PARTITIONS);
         assertThat(report.partitionsNotCompared()).isZero();
         assertThat(report.rows()).isEqualTo(KEYS + 1);
@@ -236,7 +236,7 @@ class DamagedDisksTest {
         restart(cyd, () -> flip(cyd));
         ScrubReport found = scrub(c.node("n1"));
         assertThat(found.unreadable()).isEqualTo(1);
-        assertThat(found.isAllMended()).isFalse();
+        assertThat(isAllMended(found)).isFalse();
         assertThat(found.findings())
                 .anySatisfy(finding -> assertThat(finding.sentence()).contains("a part of the files of n3"));
         restart(cyd, () -> {});
@@ -266,7 +266,7 @@ class DamagedDisksTest {
         overwrite(c.node("n3"), new byte[] {7});
         ScrubReport report = scrub(c.node("n1"));
         assertThat(report.damagedRows()).isEqualTo(1);
-        assertThat(report.isAllMended()).as(report.toString()).isTrue();
+        assertThat(isAllMended(report)).as(report.toString()).isTrue();
         assertAllIsEqualEverywhere(value);
     }
 
@@ -285,7 +285,7 @@ class DamagedDisksTest {
                         new Row(List.of(new Leaf(leaf.dot(), leaf.path(), leaf.time(), rotten)), DotSet.EMPTY)));
         ScrubReport report = scrub(c.node("n1"));
         assertThat(report.differences()).isEqualTo(1);
-        assertThat(report.isAllMended()).as(report.toString()).isTrue();
+        assertThat(isAllMended(report)).as(report.toString()).isTrue();
         settle();
         assertAllIsEqualEverywhere(value, rotten);
     }
@@ -298,7 +298,7 @@ class DamagedDisksTest {
         engine(c.node("n3")).write(batch, true);
         ScrubReport report = scrub(c.node("n3"));
         assertThat(report.differences()).isEqualTo(1);
-        assertThat(report.isAllMended()).as(report.toString()).isTrue();
+        assertThat(isAllMended(report)).as(report.toString()).isTrue();
         settle();
         assertAllIsEqualEverywhere(value);
     }
@@ -316,7 +316,7 @@ class DamagedDisksTest {
             c.pass(SECOND);
         }
         ScrubReport report = c.await(scrub).orElseThrow();
-        assertThat(report.isDamageFound()).as(report.toString()).isFalse();
+        assertThat(isDamageFound(report)).as(report.toString()).isFalse();
     }
 
     @Test
@@ -423,5 +423,13 @@ class DamagedDisksTest {
 
         assertThat(slowed.status().care().partitionsScrubbed()).isEqualTo(ofSlowed);
         assertThat(other.status().care().partitionsScrubbed()).isGreaterThan(ofOther);
+    }
+
+    private static boolean isDamageFound(ScrubReport report) {
+        return report.damagedRows() + report.unreadable() + report.differences() > 0;
+    }
+
+    private static boolean isAllMended(ScrubReport report) {
+        return report.unreadable() == 0 && report.mended() >= report.damagedRows() + report.differences();
     }
 }

@@ -5,8 +5,6 @@ package io.dotkv.kernel.encoding;
  * them.
  */
 public sealed class MalformedException extends Exception permits NewerFormatException {
-    private static final long serialVersionUID = 1;
-
     public MalformedException(String message) {
         super(message);
     }

@@ -5,8 +5,6 @@ package io.dotkv.kernel.encoding;
  * release wrote them.
  */
 public final class NewerFormatException extends MalformedException {
-    private static final long serialVersionUID = 1;
-
     /** What an operator does about a data folder with such bytes. */
     public static final String ADVICE = "The data is not damaged: do not move or delete it. "
             + "Start the version of DotKV that wrote it, or a later one.";

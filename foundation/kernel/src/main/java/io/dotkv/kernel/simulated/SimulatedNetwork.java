@@ -113,8 +113,6 @@ public class SimulatedNetwork<P extends SimulatedNetwork.Endpoint> {
      * Why a call has no answer. So many are made that they have no trace of the stack, which would always be the same.
      */
     private static final class NoAnswer extends IOException {
-        private static final long serialVersionUID = 1;
-
         NoAnswer(String why) {
             super(why);
         }

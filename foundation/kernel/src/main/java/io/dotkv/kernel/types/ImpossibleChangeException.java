@@ -2,8 +2,6 @@ package io.dotkv.kernel.types;
 
 /** The current state of the key does not allow the change. The message says why, in a sentence without its end. */
 public final class ImpossibleChangeException extends Exception {
-    private static final long serialVersionUID = 1;
-
     public ImpossibleChangeException(String message) {
         super(message);
     }

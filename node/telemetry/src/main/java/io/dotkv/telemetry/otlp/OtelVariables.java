@@ -182,8 +182,6 @@ public final class OtelVariables {
 
     /** Its message says what the variable takes. */
     private static final class Unusable extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
         Unusable(String rule) {
             super(rule);
         }

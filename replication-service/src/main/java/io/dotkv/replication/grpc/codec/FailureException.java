@@ -5,8 +5,6 @@ import io.dotkv.replication.api.Failure;
 /** A request that cannot be decoded, or a value that cannot be encoded. It has no stack trace: it is a result. */
 public final class FailureException extends Exception {
 
-    private static final long serialVersionUID = 1;
-
     private final transient Failure failure;
 
     public FailureException(Failure failure) {

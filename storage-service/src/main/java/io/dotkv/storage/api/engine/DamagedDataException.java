@@ -5,8 +5,6 @@ package io.dotkv.storage.api.engine;
  * the rest of the engine may be intact, and writing may go on.
  */
 public final class DamagedDataException extends EngineException {
-    private static final long serialVersionUID = 1;
-
     public DamagedDataException(String message, Throwable cause) {
         super(message, cause);
     }

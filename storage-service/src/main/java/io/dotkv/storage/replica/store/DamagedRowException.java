@@ -7,8 +7,6 @@ import io.dotkv.kernel.Key;
  * deletion would spread.
  */
 public final class DamagedRowException extends Exception {
-    private static final long serialVersionUID = 1;
-
     private final transient Key key;
 
     DamagedRowException(Key key, String what) {

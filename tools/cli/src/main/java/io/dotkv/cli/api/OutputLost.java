@@ -6,8 +6,6 @@ import java.util.Objects;
 
 /** A write to the output of a command failed. All later output is lost too. */
 public final class OutputLost extends UncheckedIOException {
-    private static final long serialVersionUID = 1;
-
     OutputLost(IOException cause) {
         super("the output cannot be written: " + cause.getMessage(), cause);
     }

@@ -2,8 +2,6 @@ package io.dotkv.cli.api;
 
 /** The command line asks for something that cannot be done. The message is a sentence for the person who wrote it. */
 public final class UsageException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     public UsageException(String sentence) {
         super(sentence);
     }

@@ -4,8 +4,6 @@ import io.dotkv.client.CallFailed;
 
 /** A write with an unknown outcome, with the command that resolves it. */
 public final class UnknownWrite extends Exception {
-    private static final long serialVersionUID = 1;
-
     private final String reason;
 
     public UnknownWrite(CallFailed failure, String requestId) {

@@ -2,8 +2,6 @@ package io.dotkv.cli.posix;
 
 /** A program could not be started. */
 public final class NotStarted extends Exception {
-    private static final long serialVersionUID = 1;
-
     // The same numbers on Linux and macOS.
     private static final int ENOENT = 2;
     private static final int ENOEXEC = 8;

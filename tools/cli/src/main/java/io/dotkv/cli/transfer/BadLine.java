@@ -5,8 +5,6 @@ package io.dotkv.cli.transfer;
  * the message says why.
  */
 public final class BadLine extends Exception {
-    private static final long serialVersionUID = 1;
-
     BadLine(String why) {
         super(why, null, false, false);
     }
