@@ -80,7 +80,7 @@ public final class Attempts {
     /** Takes the failure of an attempt. Returns the pause before the next one, or nothing if the call has failed. */
     public Optional<Duration> failed(CallFailed failure, long nowNanos) {
         failures++;
-        told = failure;
+        told = everUnknown ? failure.withUnknownOutcome() : failure;
         return policy.takesTurns() ? inTurn(failure, nowNanos) : inRound(failure, nowNanos);
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.dotkv.client.CallFailed.Kind;
 import io.grpc.Status;
@@ -70,6 +71,22 @@ class AttemptsTest {
         assertThat(steps(attempts, down, unknown, unknown, down, down, down))
                 .containsExactly("a 0", "b 50", "a 100", "a 0", "b 0", "c end");
         assertThat(attempts.failure().verdict()).isEqualTo(RetryDecision.UNKNOWN_OUTCOME);
+    }
+
+    @Test
+    void anInterruptInALaterRoundLeavesTheOutcomeUnknown() {
+        Attempts.Attempt<String, RuntimeException> attempt = (_, failures) -> {
+            if (failures == 0) {
+                throw unknown;
+            }
+            Thread.currentThread().interrupt();
+            throw down;
+        };
+
+        Throwable told = catchThrowable(() -> attempts(RetryPolicy.UNTIL_KNOWN, Long.MAX_VALUE).run(attempt, _ -> {}));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(((CallFailed) told).verdict()).isEqualTo(RetryDecision.UNKNOWN_OUTCOME);
     }
 
     @Test
