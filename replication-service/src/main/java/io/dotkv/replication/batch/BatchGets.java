@@ -23,6 +23,9 @@ final class BatchGets implements BatchResults<PlainValues, List<Result<PlainValu
     /** Kept for each get: enough for one of the failures above. */
     private static final long SLOT_BYTES = 288;
 
+    /** Counted for small values too: enough for the failure that replaces them if they cannot be encoded. */
+    private static final long LEAST_BYTES = 384;
+
     private final List<Result<PlainValues>> results;
     private final int maxBytes;
     private final ByteBudget.Share room;
@@ -42,10 +45,11 @@ final class BatchGets implements BatchResults<PlainValues, List<Result<PlainValu
 
     @Override
     public Optional<Failure> ended(int index, Result<PlainValues> result) {
-        long size = switch (result) {
-            case Result.Done<PlainValues>(PlainValues values) -> AnswerSizes.of(values);
-            case Result.Failed<PlainValues> failed -> AnswerSizes.of(failed.failure()) - SLOT_BYTES;
+        long whole = switch (result) {
+            case Result.Done<PlainValues>(PlainValues values) -> Math.max(LEAST_BYTES, AnswerSizes.of(values));
+            case Result.Failed<PlainValues> failed -> AnswerSizes.of(failed.failure());
         };
+        long size = whole - SLOT_BYTES;
         long left = maxBytes - SLOT_BYTES * results.size();
         if (size > left) {
             // It would not fit alone either, so it must not keep the other keys out.

@@ -1,7 +1,7 @@
 package io.dotkv.replication.batch;
 
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -79,7 +79,11 @@ final class BatchRun<R, T> {
                 read.key().bytes().length()
                         + bytesOf(read.session())
                         + DOT_BYTES * read.portion().dots().size();
-            default -> Key.MAX_BYTES;
+            default ->
+                part.access().stream()
+                        .flatMap(access -> access.key().stream())
+                        .mapToLong(Bytes::length)
+                        .sum();
         };
     }
 

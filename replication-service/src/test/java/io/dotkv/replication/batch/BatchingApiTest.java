@@ -86,6 +86,14 @@ class BatchingApiTest implements ClientApi {
     }
 
     @Test
+    void theSetsOfACombinationTakeRoomByTheirKeys() {
+        var read = new Operation.ReadContent(new Operation.Read(Key.of("k".repeat(44)), Consistency.ONE, 0));
+        var sets = Collections.nCopies(100, new BatchOperation.Operand(read, false));
+        var _ = api.execute(CONTEXT, new BatchOperation.CombineSets(BatchOperation.Combination.UNION, sets));
+        assertThat(room.heldBytes()).isBetween(4_400L, 50_000L);
+    }
+
+    @Test
     void aFullAnswerStopsFurtherWritesAndReportsAllThatBegan() {
         var batch = start(1000, 1);
         for (int index = 0; index < started.size(); index++) {
