@@ -51,7 +51,8 @@ public final class ReplicatedWrites {
     /**
      * Stages a delta that another replica has sent. A write of a retired actor is confirmed when it is known by its
      * name, else it may be discarded; and a row is not taken that shows a leaf of a retired actor which is not here:
-     * that may be discarded as well, and what it replaced would go by it.
+     * that may be discarded as well, and what it replaced would go by it. A write that carries such a leaf is
+     * confirmed once a pull has brought its events.
      *
      * @param name of the write that it is; null for a row that repairs
      * @return as {@link #apply(Delta)}
@@ -61,7 +62,7 @@ public final class ReplicatedWrites {
             return rows.writes().find(name).hasAll(delta.events()) ? 0 : -1;
         }
         if (retirement.showsRetired(delta)) {
-            return -1;
+            return name != null && hasApplied(delta) ? 0 : -1;
         }
         if (delta.history().isPresent() && rows.apply(delta.history().get()) < 0) {
             return -1;
@@ -74,6 +75,12 @@ public final class ReplicatedWrites {
         } finally {
             rows.writeIds().end();
         }
+    }
+
+    /** Whether the clock has all events of a write, and its record in the history. */
+    private boolean hasApplied(Delta write) {
+        DotSet record = write.history().map(row -> Row.dotsOf(row.leaves())).orElse(DotSet.EMPTY);
+        return !write.events().isEmpty() && rows.clock().containsAll(record.union(DotSet.of(write.events())));
     }
 
     /**

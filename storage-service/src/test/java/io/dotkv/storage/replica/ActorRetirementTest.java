@@ -185,6 +185,30 @@ class ActorRetirementTest {
         assertThat(bob.stored(cart).context()).isEqualTo(DotSet.EMPTY);
     }
 
+    /** Otherwise whoever keeps that write for Cyd would offer it again and again. */
+    @Test
+    void aWriteThatCarriesARetiredLeafIsConfirmedOnceAPullHasBroughtIt() throws Exception {
+        Peer cyd = new Peer(3);
+        Place set = new Place(List.of(), DataType.ADD_WINS_SET);
+        for (String name : List.of("apples", "pears")) {
+            Delta added = ann.update(CART, new Step(set, new TypeChange.Add(Bytes.utf8(name)))).delta();
+            bob.apply(added);
+            cyd.apply(added);
+        }
+        bob.replica.maintenance().peers().others(List.of(1, 3));
+        Delta kept = bob.update(CART, new Step(set, new TypeChange.Remove(Bytes.utf8("pears")))).delta();
+        var _ = cyd.update(CART, new Step(set, new TypeChange.Remove(Bytes.utf8("apples"))));
+        ann.restart();
+        retire(cyd);
+        WriteId name = WriteId.of("request 1", CART);
+        assertThat(cyd.replica.replicatedWrites().apply(kept, name)).isNegative();
+
+        cyd.pull(bob);
+
+        assertThat(cyd.replica.replicatedWrites().apply(kept, name)).isZero();
+        assertThat(cyd.row(CART).leaves()).isEmpty();
+    }
+
     private static DotSet plainContext(Row row) {
         return new VersionVector(row.context()).sparingTypes(row.leaves()).dots();
     }
