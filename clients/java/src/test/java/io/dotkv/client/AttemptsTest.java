@@ -83,7 +83,8 @@ class AttemptsTest {
             throw down;
         };
 
-        Throwable told = catchThrowable(() -> attempts(RetryPolicy.UNTIL_KNOWN, Long.MAX_VALUE).run(attempt, _ -> {}));
+        Throwable told = catchThrowable(
+                () -> attempts(RetryPolicy.UNTIL_KNOWN, Long.MAX_VALUE).run(attempt, _ -> {}));
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(((CallFailed) told).verdict()).isEqualTo(RetryDecision.UNKNOWN_OUTCOME);

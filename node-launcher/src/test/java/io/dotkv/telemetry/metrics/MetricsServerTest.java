@@ -130,13 +130,15 @@ class MetricsServerTest {
     }
 
     @Test
-    void withTlsPlainTextAndWeakSuitesAreRefused(@TempDir Path folder) throws Exception {
+    void withTlsALargePageArrivesWholeAndPlainTextAndWeakSuitesAreRefused(@TempDir Path folder) throws Exception {
         run("cert", "create-ca", folder + "/ca", "--cluster=test");
         run("cert", "create-node", "n1", "--ca=" + folder + "/ca", "--host=localhost", "--out=" + folder + "/n1");
         NodeCertificates own = new NodeCertificates(folder.resolve("n1"), _ -> false);
         SSLContext tls = trusting(TlsFiles.read(folder.resolve("n1")));
-        try (HttpPort server = server(Optional.of(own::http), LONG)) {
+        String page = "a 1\n".repeat(1 << 20);
+        try (HttpPort server = server(Optional.of(own::http), LONG, () -> page.getBytes(StandardCharsets.UTF_8))) {
             assertThat(answer(tls.getSocketFactory().createSocket("127.0.0.1", server.port()), SCRAPE))
+                    .hasSizeGreaterThan(page.length())
                     .endsWith("a 1\n");
             assertThat(answer(connect(server), SCRAPE)).doesNotContain("HTTP");
             SSLSocket weak = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", server.port());

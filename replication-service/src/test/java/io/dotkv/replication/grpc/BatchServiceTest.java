@@ -100,12 +100,15 @@ class BatchServiceTest {
 
     @Test
     void aThousandValuesThatFitAreAllAnswered() {
-        var _ = stub.put(PutRequest.newBuilder().setKey("k").setValue("x".repeat(3_800)).build());
+        var _ = stub.put(
+                PutRequest.newBuilder().setKey("k").setValue("x".repeat(3_800)).build());
         GetManyResponse got = stub.getMany(GetManyRequest.newBuilder()
-                .addAllGets(Collections.nCopies(1000, GetRequest.newBuilder().setKey("k").build()))
+                .addAllGets(Collections.nCopies(
+                        1000, GetRequest.newBuilder().setKey("k").build()))
                 .build());
 
-        assertThat(got.getResultsList().stream().filter(GetResult::hasGet).count()).isEqualTo(1000);
+        assertThat(got.getResultsList().stream().filter(GetResult::hasGet).count())
+                .isEqualTo(1000);
         assertThat(got.getSerializedSize()).isLessThanOrEqualTo(4 << 20);
     }
 

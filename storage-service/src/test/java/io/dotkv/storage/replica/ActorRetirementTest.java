@@ -191,12 +191,14 @@ class ActorRetirementTest {
         Peer cyd = new Peer(3);
         Place set = new Place(List.of(), DataType.ADD_WINS_SET);
         for (String name : List.of("apples", "pears")) {
-            Delta added = ann.update(CART, new Step(set, new TypeChange.Add(Bytes.utf8(name)))).delta();
+            Delta added = ann.update(CART, new Step(set, new TypeChange.Add(Bytes.utf8(name))))
+                    .delta();
             bob.apply(added);
             cyd.apply(added);
         }
         bob.replica.maintenance().peers().others(List.of(1, 3));
-        Delta kept = bob.update(CART, new Step(set, new TypeChange.Remove(Bytes.utf8("pears")))).delta();
+        Delta kept = bob.update(CART, new Step(set, new TypeChange.Remove(Bytes.utf8("pears"))))
+                .delta();
         var _ = cyd.update(CART, new Step(set, new TypeChange.Remove(Bytes.utf8("apples"))));
         ann.restart();
         retire(cyd);
