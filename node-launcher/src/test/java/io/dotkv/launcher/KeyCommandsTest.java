@@ -46,7 +46,7 @@ class KeyCommandsTest extends RealNodeTest {
             bench --in-flight=0            | --in-flight is 1 to 100000
             bench --key-count=0            | --key-count is 1 to 100000000
             bench --value-size=-1          | --value-size is 0 to 1048576
-            bench --workload=delete        | is one of: put, get, mix50, mix95; not 'delete'
+            bench --workload=delete        | is one of: put, get, mix50, mix95, strict; not 'delete'
             """, quoteCharacter = '`')
     void aWrongCommandLineEndsWithTwoAndIsToldWhatIsWrong(String line, String said) {
         assertThat(expect(2, line).err()).contains(said);

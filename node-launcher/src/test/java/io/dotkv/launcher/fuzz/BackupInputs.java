@@ -12,6 +12,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.dotkv.cli.backup.BackupChain;
 import io.dotkv.cli.backup.BackupStore;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.RestoreRowsRequest;
@@ -43,9 +44,18 @@ final class BackupInputs {
     static void decode(byte[] input) throws Exception {
         MessageInput source = new MessageInput(rest(input));
         switch (kind(input)) {
-            case 0 -> call(ROWS, null, rows(source));
+            case 0 -> restore(rows(source));
             case 1 -> archive(rest(input));
             default -> verify(List.of(manifest(source), manifest(source)), rows(source));
+        }
+    }
+
+    /** The service refuses rows for these two exceptions. Elsewhere they are findings. */
+    private static void restore(List<BackupRow> rows) throws Exception {
+        try {
+            call(ROWS, null, rows);
+        } catch (MalformedException | IllegalArgumentException refused) {
+            throw new IOException(refused);
         }
     }
 

@@ -26,12 +26,11 @@ enum FuzzTarget {
     STORAGE_RECORDS(StoredInputs::storageRecord, MalformedException.class),
     REGISTER(StoredInputs::register, MalformedException.class),
     TOKENS(ClientInputs::token, TokenCodec.RefusedException.class, MalformedException.class),
-    CLIENT_REQUESTS(new MessageDecoders(".*(Request|Spec)", "replication"), FailureException.class),
-    CLIENT_ANSWERS(new MessageDecoders(".*(?<!Request|Spec)", "replication"), IllegalArgumentException.class),
-    STORAGE_MESSAGES(new MessageDecoders(".*", "storage"), MalformedException.class),
-    CLUSTER_MESSAGES(new MessageDecoders(".*", "cluster", "gossip"), IllegalArgumentException.class),
+    CLIENT_REQUESTS(new MessageDecoders("replication"), FailureException.class),
+    STORAGE_MESSAGES(new MessageDecoders("storage"), MalformedException.class),
+    CLUSTER_MESSAGES(new MessageDecoders("cluster", "gossip"), IllegalArgumentException.class),
     CREDENTIALS(CredentialInputs::decode, DeniedException.class, IOException.class),
-    BACKUP(BackupInputs::decode, IOException.class, FailureException.class),
+    BACKUP(BackupInputs::decode, IOException.class),
     LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
     ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class);
 

@@ -7,6 +7,8 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 import com.google.common.base.Suppliers;
 import com.google.common.reflect.ClassPath;
 import com.google.protobuf.Message;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.dotkv.replication.strict.grpc.TransactionCodec;
 import java.io.IOException;
@@ -30,12 +32,9 @@ final class MessageDecoders implements FuzzTarget.Decoder {
 
     private record Found(Method method, Message type, int hash) {}
 
-    /** @param messages a regular expression for the full names of the messages */
-    MessageDecoders(String messages, String... layers) {
-        decoders = Suppliers.memoize(() -> Stream.of(layers)
-                .flatMap(MessageDecoders::find)
-                .filter(each -> each.type().getClass().getName().matches(messages))
-                .toList());
+    MessageDecoders(String... layers) {
+        decoders = Suppliers.memoize(
+                () -> Stream.of(layers).flatMap(MessageDecoders::find).toList());
     }
 
     private static Stream<Found> find(String layer) {
@@ -82,12 +81,16 @@ final class MessageDecoders implements FuzzTarget.Decoder {
         Method method = decoder.method();
         Message message = source.message(decoder.type());
         Object[] arguments = Arrays.copyOf(new Object[] {message, 0L}, method.getParameterCount());
+        Object decoded;
         if (method.getDeclaringClass() == TransactionCodec.class) {
             String type = "replication.strict.grpc.TransactionCodec";
-            call(method(type, "row"), call(method, object(type, 64), arguments), "id");
+            decoded = call(method(type, "operation"), call(method, object(type, 64), arguments), true, "id", 0L);
         } else {
             // A static method ignores the receiver.
-            call(method, new ReplicationRequestCodec(64, false, () -> "id", () -> 1), arguments);
+            decoded = call(method, new ReplicationRequestCodec(64, false, () -> "id", () -> 1), arguments);
+        }
+        if (decoded instanceof Operation.Invalid<?> invalid) {
+            throw new FailureException(invalid.failure());
         }
     }
 
