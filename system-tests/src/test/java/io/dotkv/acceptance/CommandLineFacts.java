@@ -37,7 +37,7 @@ final class CommandLineFacts {
     private static SortedSet<String> ofOneRun() throws ReflectiveOperationException {
         CommandLineFacts found = new CommandLineFacts();
         for (Method method : Class.forName("io.dotkv.launcher.Dotkv").getDeclaredMethods()) {
-            if (method.getName().equals("commandLine")) {
+            if (method.getName().equals("commandLine") && method.getParameterCount() == 1) {
                 method.setAccessible(true);
                 Object console =
                         method.getParameterTypes()[0].getMethod("ofProcess").invoke(null);
