@@ -356,18 +356,15 @@ class DamagedDisksTest {
         Refusal.Reason damaged = Refusal.Reason.DAMAGED;
         tampering = storage -> tampered(
                 storage,
-                "read",
+                Requests.Read.class,
                 outcome -> outcome instanceof Outcome.Refused<?>(Refusal refusal) && refusal.reason() == damaged
                         ? Outcome.done(new Row(List.of(), all))
                         : outcome);
         restart(c.node("n3"), () -> {});
         overwrite(c.node("n3"), new byte[] {7});
-        assertThatThrownBy(() -> {
-                    c.node("n3").at(ALL).read(CART);
-                    settle();
-                    assertAllIsEqualEverywhere(value);
-                })
-                .isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> c.node("n3").at(ALL).read(CART))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("QuorumReadsSeeAcknowledgedWrites");
     }
 
     private DotSet clockOf(ScriptedNode node) {
@@ -381,7 +378,7 @@ class DamagedDisksTest {
     void aDigestThatIgnoresPayloadsIsCaught() {
         tampering = storage -> tampered(
                 storage,
-                "digest",
+                Requests.Digest.class,
                 outcome -> outcome instanceof Outcome.Done<?>(Object value0) && value0 instanceof Digests digests
                         ? Outcome.done(new Digests(
                                 digests.clock(),
@@ -400,11 +397,11 @@ class DamagedDisksTest {
     }
 
     /** A storage of which the answers of one call are changed. */
-    private static Storage tampered(Storage real, String method, UnaryOperator<Outcome<?>> change) {
+    private static Storage tampered(Storage real, Class<?> call, UnaryOperator<Outcome<?>> change) {
         return (Storage) Proxy.newProxyInstance(
                 Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, called, arguments) -> {
                     Object answer = called.invoke(real, arguments);
-                    return called.getName().equals(method)
+                    return arguments != null && call.isInstance(arguments[0])
                             ? ((CompletionStage<?>) answer).thenApply(outcome -> change.apply((Outcome<?>) outcome))
                             : answer;
                 });
