@@ -3,10 +3,11 @@ package io.dotkv.telemetry.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.launcher.Run;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.connection.HttpPort;
 import io.dotkv.server.http.HttpResponder;
+import io.dotkv.tls.CertificateAuthority;
+import io.dotkv.tls.CertificateName;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.TlsFiles;
 import io.dotkv.wire.HostPort;
@@ -15,7 +16,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,8 +134,17 @@ class MetricsServerTest {
 
     @Test
     void withTlsALargePageArrivesWholeAndPlainTextAndWeakSuitesAreRefused(@TempDir Path folder) throws Exception {
-        run("cert", "create-ca", folder + "/ca", "--cluster=test");
-        run("cert", "create-node", "n1", "--ca=" + folder + "/ca", "--host=localhost", "--out=" + folder + "/n1");
+        Path ca = folder.resolve("ca");
+        CertificateAuthority.create(ca, "test", Duration.ofDays(1));
+        KeyPair key = CertificateAuthority.newKey();
+        String certificate = new CertificateAuthority(ca)
+                .issue(
+                        CertificateName.of("test", true, "n1"),
+                        List.of("localhost"),
+                        key.getPublic(),
+                        Duration.ofDays(1));
+        TlsFiles.write(
+                folder.resolve("n1"), Files.readString(ca.resolve(TlsFiles.ROOTS)), certificate, key.getPrivate());
         NodeCertificates own = new NodeCertificates(folder.resolve("n1"), _ -> false);
         SSLContext tls = trusting(TlsFiles.read(folder.resolve("n1")));
         String page = "a 1\n".repeat(1 << 20);
@@ -145,10 +157,6 @@ class MetricsServerTest {
             weak.setEnabledCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"});
             assertThatThrownBy(() -> answer(weak, SCRAPE)).isInstanceOf(IOException.class);
         }
-    }
-
-    private static void run(String... words) {
-        assertThat(Run.of(words).exitCode()).isZero();
     }
 
     private static SSLContext trusting(TlsFiles files) throws Exception {
