@@ -48,7 +48,7 @@ public final class SimulateCommand extends ConsoleCommand {
     @Option(
             names = "--nodes",
             paramLabel = "COUNT",
-            description = "Number of nodes in each cluster, 1 to 100. Default: chosen by the seed, 3 to 7, or 1.")
+            description = "Number of nodes in each cluster, 1 to 100. Default: chosen by the seed, 1 to 10.")
     private @Nullable Integer nodes;
 
     @Option(

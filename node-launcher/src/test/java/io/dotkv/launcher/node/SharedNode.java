@@ -12,6 +12,7 @@ import io.dotkv.client.Channels;
 import io.dotkv.client.Endpoint;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
+import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResult;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
@@ -55,9 +56,10 @@ public final class SharedNode implements BeforeEachCallback {
         }
     }
 
+    /** A node answers reads before it has the boot that it needs for writes. */
     private static boolean serves() {
         try {
-            var _ = stub().scan(ScanRequest.newBuilder().setPageSize(1).build());
+            var _ = stub().delete(DeleteRequest.newBuilder().setKey("probe").build());
             return true;
         } catch (StatusRuntimeException starting) {
             return false;

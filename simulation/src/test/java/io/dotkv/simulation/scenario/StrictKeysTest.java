@@ -8,6 +8,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.LockOperation;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.strict.Leases;
 import io.dotkv.replication.strict.Locks;
 import io.dotkv.replication.strict.paxos.Chosen;
@@ -170,7 +171,7 @@ class StrictKeysTest {
             c.node("n3").kill();
             c.pass(SECOND);
             assertThat(c.await(alone.replication().strict().write(ROW, put("v", 0), alone.deadlineNanos())))
-                    .hasFieldOrPropertyWithValue("isUnknown", false);
+                    .isInstanceOf(Result.NotApplied.class);
         }
     }
 
