@@ -145,7 +145,6 @@
                 <manifest>
                   <mainClass>io.dotkv.launcher.Dotkv</mainClass>
                   <addClasspath>true</addClasspath>
-                  <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                 </manifest>
               </archive>
             </configuration>

@@ -55,6 +55,7 @@ class ExportedMetricsTest {
             RunningNode node = cluster.node(1);
             awaitLines(
                     node,
+                    "target_info{.*service_version=\"\\d.*",
                     "dotkv_canary_checks_total{outcome=\"ok\"} [1-9].*",
                     "dotkv_peer_lag_seconds{peer=\"n2\"} .*",
                     "dotkv_pull_age_seconds{peer=\"n2\"} .*",
