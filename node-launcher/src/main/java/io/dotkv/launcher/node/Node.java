@@ -293,5 +293,7 @@ final class Node {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        // Otherwise the server cuts idle watches off before they have told their clients to go to another node.
+        replication.feeds().wakeAll();
     }
 }

@@ -98,6 +98,10 @@ final class ClockPoller {
         plan();
     }
 
+    void wakeAll() {
+        feeds.forEach(Feed::wake);
+    }
+
     /** A replica could not serve these partitions. */
     void avoid(ReplicaClient replica, Set<PartitionId> partitions) {
         for (PartitionId partition : partitions) {
@@ -112,7 +116,7 @@ final class ClockPoller {
         isTicking = !feeds.isEmpty();
         plan();
         closeGaps();
-        feeds.forEach(Feed::wake);
+        wakeAll();
         if (isTicking) {
             scheduler.schedule(this::tick, TICK_NANOS);
         }
@@ -203,7 +207,7 @@ final class ClockPoller {
             avoid(replica, unanswered);
         }
         if (isChanged) {
-            feeds.forEach(Feed::wake);
+            wakeAll();
         }
     }
 }

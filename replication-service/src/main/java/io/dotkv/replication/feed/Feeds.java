@@ -112,6 +112,11 @@ public final class Feeds {
         return feed;
     }
 
+    /** Has all watches look at the node now, and not at the next tick. Those of a drained node then end. */
+    public void wakeAll() {
+        shared.scheduler().execute(shared.poller()::wakeAll);
+    }
+
     /** The id of the cluster, once a watch is open. */
     public String clusterId() {
         return topology().agreement().clusterId();

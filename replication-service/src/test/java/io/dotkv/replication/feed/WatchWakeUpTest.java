@@ -12,6 +12,7 @@ import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.FixedCluster;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
@@ -196,6 +197,26 @@ class WatchWakeUpTest {
         time.runFor(11 * MILLI);
         assertThat(delivered).hasSize(writes).hasSizeGreaterThan(500);
         assertThat(answers).isLessThan(25);
+    }
+
+    @Test
+    void anIdleWatchOfADrainedNodeSaysThatItStopsOnceItIsWoken() {
+        LocalReplication node = watchedNode(true);
+        Watch all = new Watch(new FeedFilter(FeedFilter.Mode.STATES, Bytes.EMPTY, false), new Watch.FromNow());
+        Feed feed = ((Result.Done<Feed>) node.feeds().open(all)).value();
+        assertThat(time.runUntil(feed.next().toCompletableFuture()::isDone, SECOND))
+                .isTrue();
+        CompletableFuture<Result<FeedBatch>> next = feed.next().toCompletableFuture();
+        time.runFor(50 * MILLI);
+        var _ = node.drain();
+        time.runFor(MILLI);
+        assertThat(next).isNotDone();
+
+        node.feeds().wakeAll();
+        time.runFor(MILLI);
+        assertThat(next)
+                .isCompletedWithValueMatching(result -> result instanceof Result.Failed<FeedBatch> failed
+                        && failed.failure().reason() == Failure.Reason.STOPPING);
     }
 
     @Test
