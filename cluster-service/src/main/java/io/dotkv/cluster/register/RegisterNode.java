@@ -186,8 +186,22 @@ public final class RegisterNode {
         if (how == DepartedMember.How.REMOVED && !force) {
             checkReplicas(node);
         }
-        return Departure.of(
+        Departure departure = Departure.of(
                 register.agreement(), node, how, force ? Optional.empty() : Optional.of(proposals.proposers()));
+        if (how == DepartedMember.How.LEFT && departure.change().isEmpty() && isNewLife(node)) {
+            throw Departure.refused(
+                    StateChange.Refusal.NOT_A_MEMBER,
+                    node + " has not joined yet; the member of this name that has departed had another data folder");
+        }
+        return departure;
+    }
+
+    private boolean isNewLife(NodeId node) {
+        List<DepartedMember> gone =
+                register.state().map(ClusterState::departures).orElse(List.of());
+        return table.get(node)
+                .filter(own -> gone.stream().noneMatch(each -> each.instance().equals(own.instance())))
+                .isPresent();
     }
 
     private void checkReplicas(NodeId node) {

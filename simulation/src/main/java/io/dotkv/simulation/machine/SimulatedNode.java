@@ -41,7 +41,7 @@ public final class SimulatedNode {
     private boolean stopping;
     private boolean withheld;
     private String instance = "";
-    private boolean hadNoCluster;
+    private boolean hadNoCluster = true;
 
     public SimulatedNode(
             NodeId id, SimulationContext context, SimulatedDisk disk, SimulatedClock clock, RandomSource random) {
@@ -110,7 +110,7 @@ public final class SimulatedNode {
         view.member(id).ifPresent(self -> instance = self.instance());
     }
 
-    /** Whether it runs without knowing its cluster, or was ended before it knew. */
+    /** Whether it runs without knowing its cluster, was ended before it knew, or is still to come. */
     public boolean looksForItsCluster() {
         return life == null
                 ? hadNoCluster
