@@ -23,7 +23,10 @@
     <module>foundation/wire</module>
     <module>foundation/tls</module>
     <module>storage-service</module>
+    <module>engines/journal</module>
     <module>engines/rocksdb</module>
+    <module>engines/memory</module>
+    <module>engines/log</module>
     <module>gossip-service</module>
     <module>cluster-service</module>
     <module>replication-service</module>

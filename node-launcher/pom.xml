@@ -34,6 +34,18 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>engine-memory</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>engine-log</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>gossip-service</artifactId>
     </dependency>
     <dependency>

@@ -20,6 +20,11 @@
       <artifactId>storage-service</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>engine-journal</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
     </dependency>

@@ -61,6 +61,14 @@ public interface Engine extends View, AutoCloseable {
         return false;
     }
 
+    /**
+     * Why it has no room for more data, and what to do; null while it has. A full engine still carries out batches,
+     * from a reserve: it is the storage that refuses what would add to it.
+     */
+    default @Nullable String whyFull() {
+        return null;
+    }
+
     /** Bytes on disk; 0 for memory. */
     long diskBytes();
 
@@ -108,6 +116,7 @@ public interface Engine extends View, AutoCloseable {
     final class Batch implements Changes {
         private final List<Consumer<Changes>> changes;
         private long freedBytes;
+        private boolean sorted;
 
         public Batch() {
             this(new ArrayList<>());
@@ -115,6 +124,21 @@ public interface Engine extends View, AutoCloseable {
 
         private Batch(List<Consumer<Changes>> changes) {
             this.changes = changes;
+        }
+
+        /**
+         * A large batch whose changes are made up when it is carried out, which may be more than once: first the
+         * deleted ranges, then each key once, in ascending order. Nothing is added to it.
+         */
+        public static Batch sorted(Consumer<Changes> source) {
+            Batch batch = new Batch(List.of(source));
+            batch.sorted = true;
+            return batch;
+        }
+
+        /** Whether it was made by {@link #sorted}. */
+        public boolean isSorted() {
+            return sorted;
         }
 
         @Override

@@ -67,6 +67,11 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public @Nullable String whyFull() {
+        return engine.whyFull();
+    }
+
+    @Override
     public long diskBytes() {
         return engine.diskBytes();
     }

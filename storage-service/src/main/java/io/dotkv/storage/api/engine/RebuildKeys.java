@@ -43,6 +43,13 @@ public class RebuildKeys {
     public static byte[] recordOfStorage() {
         return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff};
     }
+    /**
+     * Where a part of an engine keeps a record of its own in the engine behind it. Parts are numbered from 1, from the
+     * front, so that each can add its records at the end of a sorted batch. A storage neither writes nor sees them.
+     */
+    public static byte[] recordOfEngine(int part, int number) {
+        return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) part, (byte) number};
+    }
     /** Behind everything. */
     public static byte[] endOfStorage() {
         return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff};
