@@ -27,6 +27,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.route.UnreachableStorage;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
@@ -145,7 +146,7 @@ final class CoordinationBenchmark {
             return switch (call) {
                 case Requests.Assume it -> it.answeredBy(assume());
                 case Requests.Read it -> it.answeredBy(done(new Row(ROW.leaves(), ROW.context())));
-                case Requests.Apply it -> it.answeredBy(done(1L));
+                case Requests.Apply it -> it.answeredBy(done(new Confirmation(1, 0)));
                 case Requests.Clocks it -> it.answeredBy(clocks());
                 default -> super.call(call);
             };
@@ -164,7 +165,7 @@ final class CoordinationBenchmark {
                     PAYLOAD,
                     new VersionVector(request.context().orElse(DotSet.EMPTY)));
             listener.assigned(new StampedWrite(delta, 0, false));
-            listener.ended(Outcome.done(1L));
+            listener.ended(Outcome.done(new Confirmation(1, 0)));
         }
 
         private CompletionStage<Outcome<List<PartitionClock>>> clocks() {

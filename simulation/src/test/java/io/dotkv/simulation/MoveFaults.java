@@ -17,6 +17,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -87,7 +88,8 @@ public final class MoveFaults {
                                                 node,
                                                 request.placement(),
                                                 request.delta().key())
-                                        ? CompletableFuture.completedFuture(Outcome.done(request.placement()))
+                                        ? CompletableFuture.completedFuture(
+                                                Outcome.done(new Confirmation(request.placement(), 0)))
                                         : storage.call(request));
             }
         };
@@ -271,7 +273,7 @@ public final class MoveFaults {
                     }
 
                     @Override
-                    public void ended(Outcome<Long> outcome) {
+                    public void ended(Outcome<Confirmation> outcome) {
                         listener.ended(outcome);
                     }
                 });

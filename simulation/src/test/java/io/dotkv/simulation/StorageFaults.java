@@ -11,6 +11,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -57,11 +58,11 @@ final class StorageFaults {
                     public void assigned(StampedWrite assignment) {
                         ended[0] = true;
                         listener.assigned(assignment);
-                        listener.ended(Outcome.done(request.placement()));
+                        listener.ended(Outcome.done(new Confirmation(request.placement(), 0)));
                     }
 
                     @Override
-                    public void ended(Outcome<Long> outcome) {
+                    public void ended(Outcome<Confirmation> outcome) {
                         if (!ended[0]) {
                             listener.ended(outcome);
                         }
@@ -88,7 +89,7 @@ final class StorageFaults {
                     }
 
                     @Override
-                    public void ended(Outcome<Long> outcome) {
+                    public void ended(Outcome<Confirmation> outcome) {
                         listener.ended(outcome);
                     }
                 });
@@ -173,7 +174,8 @@ final class StorageFaults {
         return new TamperedStorage(storage)
                 .on(
                         Requests.Apply.class,
-                        request -> CompletableFuture.completedFuture(Outcome.done(request.placement())))
+                        request -> CompletableFuture.completedFuture(
+                                Outcome.done(new Confirmation(request.placement(), 0))))
                 .on(Requests.Absorb.class, _ -> CompletableFuture.completedFuture(Outcome.done(0)));
     }
 

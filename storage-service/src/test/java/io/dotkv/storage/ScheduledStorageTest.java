@@ -14,6 +14,7 @@ import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -141,7 +142,7 @@ class ScheduledStorageTest {
         assertThat(told.ended).isNotDone();
         assertThat(shown(storage)).isZero();
         time.runFor(MILLI);
-        assertThat(told.ended).isCompletedWithValue(Outcome.done(1L));
+        assertThat(told.ended).isCompletedWithValue(Outcome.done(new Confirmation(1, 0)));
         assertThat(shown(storage)).isEqualTo(1);
     }
 
@@ -159,7 +160,7 @@ class ScheduledStorageTest {
         assertThat(told.assigned).isNotDone();
         time.runFor(MILLI);
         assertThat(told.assigned).isCompleted();
-        assertThat(told.ended).isCompletedWithValue(Outcome.done(1L));
+        assertThat(told.ended).isCompletedWithValue(Outcome.done(new Confirmation(1, 0)));
     }
 
     @Test
@@ -172,7 +173,7 @@ class ScheduledStorageTest {
         assertThat(first.ended).isCompleted();
         assertThat(second.ended).isNotDone();
         time.runFor(5 * MILLI);
-        assertThat(second.ended).isCompletedWithValue(Outcome.done(1L));
+        assertThat(second.ended).isCompletedWithValue(Outcome.done(new Confirmation(1, 0)));
     }
 
     @Test
@@ -221,8 +222,8 @@ class ScheduledStorageTest {
         CompletableFuture<Outcome<StorageDescription>> described =
                 storage.call(new Requests.Describe()).toCompletableFuture();
         storage.close();
-        assertThat(written.ended).isCompletedWithValue(Outcome.done(1L));
-        assertThat(queued.ended).isCompletedWithValue(Outcome.done(1L));
+        assertThat(written.ended).isCompletedWithValue(Outcome.done(new Confirmation(1, 0)));
+        assertThat(queued.ended).isCompletedWithValue(Outcome.done(new Confirmation(1, 0)));
         assertThat(described).isCompleted();
         assertRefused(put("three").ended, Refusal.Reason.STOPPING);
         assertThat(identities.load().orElseThrow().mayLoseTail()).isFalse();

@@ -15,6 +15,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.MutationListener;
@@ -319,7 +320,7 @@ public final class StorageRig implements AutoCloseable {
     /** What a mutation's listener was told. */
     public static final class Told implements MutationListener {
         final CompletableFuture<StampedWrite> assigned = new CompletableFuture<>();
-        public final CompletableFuture<Outcome<Long>> ended = new CompletableFuture<>();
+        public final CompletableFuture<Outcome<Confirmation>> ended = new CompletableFuture<>();
 
         @Override
         public void assigned(StampedWrite stamped) {
@@ -327,7 +328,7 @@ public final class StorageRig implements AutoCloseable {
         }
 
         @Override
-        public void ended(Outcome<Long> outcome) {
+        public void ended(Outcome<Confirmation> outcome) {
             ended.complete(outcome);
         }
     }

@@ -235,7 +235,7 @@ class StorageMovesTest {
             }
             long layout = 1;
             while (!isOver.get()) {
-                if (await(ann.mutate(putting("w", layout)).ended) instanceof Outcome.Refused<Long>(Refusal refusal)) {
+                if (await(ann.mutate(putting("w", layout)).ended) instanceof Outcome.Refused<?>(Refusal refusal)) {
                     if (refusal.placement() <= layout) {
                         wrong.add(refusal);
                     }

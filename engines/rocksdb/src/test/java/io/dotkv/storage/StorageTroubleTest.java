@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Samples;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -54,14 +55,14 @@ class StorageTroubleTest {
         ann.engine().stall(true);
         ann.put("cart", "within half a second it may end by itself");
         long end = System.nanoTime() + 30_000_000_000L;
-        while (!(await(ann.mutate(putting("cart", "pears")).ended) instanceof Outcome.Refused<Long>)) {
+        while (!(await(ann.mutate(putting("cart", "pears")).ended) instanceof Outcome.Refused<Confirmation>)) {
             assertThat(System.nanoTime()).isLessThan(end);
         }
         ann.assertRefuses(putting("cart", "pears"), Refusal.Reason.OVERLOADED);
         assertThat(ann.refusal(putting("cart", "pears")).detail()).contains("takes no writes until");
         assertThat(ann.values("cart")).hasSize(1);
         ann.engine().stall(false);
-        while (!(await(ann.mutate(putting("cart", "plums")).ended) instanceof Outcome.Done<Long>)) {
+        while (!(await(ann.mutate(putting("cart", "plums")).ended) instanceof Outcome.Done<Confirmation>)) {
             assertThat(System.nanoTime()).isLessThan(end);
         }
         assertThat(ann.values("cart")).containsExactly("plums");
@@ -155,7 +156,8 @@ class StorageTroubleTest {
         waitFor(failed);
         Refusal refusal = null;
         while (refusal == null) {
-            refusal = await(ann.mutate(putting("cart", "apples")).ended) instanceof Outcome.Refused<Long>(Refusal why)
+            refusal = await(ann.mutate(putting("cart", "apples")).ended)
+                            instanceof Outcome.Refused<Confirmation>(Refusal why)
                     ? why
                     : null;
         }
@@ -279,7 +281,7 @@ class StorageTroubleTest {
         }
         assertRefused(storage.call(reading("cart")), Refusal.Reason.STOPPING);
         long acknowledged = told.stream()
-                .filter(one -> await(one.ended) instanceof Outcome.Done<Long>)
+                .filter(one -> await(one.ended) instanceof Outcome.Done<Confirmation>)
                 .count();
         ann.restart();
         long kept = done(ann.storage().call(new Requests.Clocks(Set.of()))).stream()

@@ -6,6 +6,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.AckTracker;
 import io.dotkv.replication.route.AckTracker.State;
 import io.dotkv.replication.route.Candidates;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,10 +81,10 @@ final class BlockingReadRepair {
     }
 
     /** A replica has taken it, or not. */
-    List<ReadEffect> ended(int replica, Outcome<Long> outcome, @Nullable Row[] rows) {
+    List<ReadEffect> ended(int replica, Outcome<Confirmation> outcome, @Nullable Row[] rows) {
         open--;
         List<ReadEffect> effects = new ArrayList<>(1);
-        if (outcome instanceof Outcome.Done<Long>) {
+        if (outcome instanceof Outcome.Done<Confirmation>) {
             holders.done(replica);
             return effects;
         }

@@ -14,6 +14,7 @@ import io.dotkv.replication.api.RequestCounters;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
@@ -89,7 +90,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         decide(coordination::slow, hasSession && againAtNanos - deadlineNanos < 0 ? againAtNanos : deadlineNanos);
     }
 
-    private void settled(int replica, Outcome<Long> outcome) {
+    private void settled(int replica, Outcome<Confirmation> outcome) {
         topology.saw(outcome);
         decide(() -> coordination.settled(replica, outcome));
         closed();

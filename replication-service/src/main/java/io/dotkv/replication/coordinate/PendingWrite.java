@@ -14,6 +14,7 @@ import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.Topology.Fallback;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -64,7 +65,8 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 candidates.with(Maps.transformValues(
                         fallbacks, fallback -> fallback.keeper().node())),
                 partition,
-                topology.tokens());
+                topology.tokens(),
+                topology.agreement().state().version());
     }
 
     /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
@@ -90,7 +92,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     @Override
-    public void ended(Outcome<Long> outcome) {
+    public void ended(Outcome<Confirmation> outcome) {
         topology.saw(outcome);
         replicas[coordinator].mutated();
         decide(() -> coordination.ended(outcome));
@@ -107,7 +109,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         decide(coordination::expired);
     }
 
-    private void applied(int replica, Outcome<Long> outcome) {
+    private void applied(int replica, Outcome<Confirmation> outcome) {
         topology.saw(outcome);
         decide(() -> coordination.applied(replica, outcome));
         closed();
@@ -123,6 +125,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                         outcome -> applied(replica, outcome));
             case WriteEffect.Keep(int replica, Delta delta) -> keep(replica, delta);
             case WriteEffect.Answer(Result<AppliedWrite> answer) -> answer(answer);
+            case WriteEffect.AskAgain doubted -> askAgain(doubted);
             case WriteEffect.Unconfirmed(int replica) -> port.unconfirmed(replicas[replica]);
         }
     }
@@ -153,6 +156,11 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 this);
     }
 
+    private void askAgain(WriteEffect.AskAgain doubted) {
+        PendingWrite again = new PendingWrite(write, mutation, topology, port);
+        replyBy(result, () -> again.start(() -> again.coordination.askAgain(doubted)));
+    }
+
     /** Under a newer layout: with the dot that it has got, if it has one. */
     private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer, Result<AppliedWrite> failed) {
         PendingWrite again = new PendingWrite(write, mutation, newer, port);
@@ -164,7 +172,8 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         return made != null
                         && failed instanceof Result.Unknown<AppliedWrite>(Failure failure)
                         && failure.detail() instanceof Failure.Progress progress
-                ? again.start(() -> again.coordination.goOn(made, progress.acknowledgedBy()))
+                ? again.start(() -> again.coordination.goOn(
+                        made, coordination.isDoubtful() ? List.of() : progress.acknowledgedBy()))
                 : mutation.dependsOnState() ? again.startAfterRead() : again.start();
     }
 
@@ -225,7 +234,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         Delta state = ReadCoordination.repair(write.key(), read.row());
         replicas[first].apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
             topology.saw(outcome);
-            var _ = start(() -> outcome instanceof Outcome.Done<Long>
+            var _ = start(() -> outcome instanceof Outcome.Done<Confirmation>
                     ? coordination.startAt(1L << first)
                     : coordination.fail(new Failure(
                             Failure.Reason.REFUSED_BY_REPLICAS,

@@ -12,6 +12,7 @@ import io.dotkv.replication.route.AckTracker;
 import io.dotkv.replication.route.AckTracker.State;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
@@ -104,13 +105,13 @@ final class ReadCoordination {
     }
 
     /** A replica has taken what the answer will be, or not. */
-    List<ReadEffect> settled(int replica, Outcome<Long> outcome) {
+    List<ReadEffect> settled(int replica, Outcome<Confirmation> outcome) {
         BlockingReadRepair current = blockingRepair;
         if (current == null || finished) {
             return List.of();
         }
         List<ReadEffect> effects = current.ended(replica, outcome, rows);
-        if (outcome instanceof Outcome.Done<Long>) {
+        if (outcome instanceof Outcome.Done<Confirmation>) {
             rows[replica] = settled;
         }
         return switch (current.state()) {

@@ -82,6 +82,17 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
         closed();
     }
 
+    /** Leaves the answer to another coordination, which takes over the admission. */
+    final <T> void replyBy(CompletableFuture<T> result, Supplier<CompletionStage<T>> other) {
+        port.timers().stop(this);
+        port.admission().again();
+        span.end();
+        try (var _ = parent.enter()) {
+            HeldRequest.relay(other.get(), result);
+        }
+        closed();
+    }
+
     /** Takes a decision and carries it out. */
     final void decide(Supplier<List<E>> decision) {
         List<E> effects;

@@ -17,6 +17,7 @@ import io.dotkv.replication.route.AckTracker.State;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.TokenCodec;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The answer does not end it: a dot that is assigned late is still carried to the others, so that a write that is
  * somewhere becomes a write that is everywhere.
  *
+ * <p>A replica may confirm the write, lose its disk, and catch up from others before the write reaches them. These tell
+ * so by their {@linkplain Confirmation#fence fence}, and then all are asked once more.
+ *
  * <p>Each event returns the effects to carry out, in order. One thread at a time.
  */
 final class WriteCoordination {
@@ -57,7 +61,18 @@ final class WriteCoordination {
     private @Nullable StampedWrite assignment;
     private boolean answered;
 
-    WriteCoordination(Operation.Write write, Candidates candidates, PartitionId partition, TokenCodec tokens) {
+    /** The highest fence of the confirmations, or the version that was known before any was asked for. */
+    private long fence;
+
+    /** Whether a replica that has confirmed the write may have lost it and caught up since. */
+    private boolean isDoubtful;
+
+    private boolean isAskedAgain;
+
+    /** @param version of the agreed state, which was known before the write began */
+    WriteCoordination(
+            Operation.Write write, Candidates candidates, PartitionId partition, TokenCodec tokens, long version) {
+        this.fence = version;
         this.write = write;
         this.candidates = candidates;
         this.partition = partition;
@@ -95,6 +110,18 @@ final class WriteCoordination {
         return isReached() ? joined(effects, applied()) : effects;
     }
 
+    /** Begins the round that follows an {@link WriteEffect.AskAgain}. */
+    List<WriteEffect> askAgain(WriteEffect.AskAgain doubted) {
+        fence = Math.max(fence, doubted.fence());
+        isAskedAgain = true;
+        return goOn(doubted.write(), List.of());
+    }
+
+    /** Whether the confirmations so far count when the write goes on under another layout. */
+    boolean isDoubtful() {
+        return isDoubtful;
+    }
+
     private static List<WriteEffect> joined(List<WriteEffect> some, List<WriteEffect> others) {
         some.addAll(others);
         return some;
@@ -128,23 +155,23 @@ final class WriteCoordination {
     }
 
     /** The coordinating replica has finished with the mutation. */
-    List<WriteEffect> ended(Outcome<Long> outcome) {
+    List<WriteEffect> ended(Outcome<Confirmation> outcome) {
         if (assignment != null) {
             return settled(coordinator, outcome);
         }
         return switch (outcome) {
-            case Outcome.Refused<Long>(Refusal refusal) -> coordinatorRefused(refusal);
-            case Outcome.Unknown<Long>(String reason) -> {
+            case Outcome.Refused<Confirmation>(Refusal refusal) -> coordinatorRefused(refusal);
+            case Outcome.Unknown<Confirmation>(String reason) -> {
                 acks.failed(coordinator);
                 yield unknown(candidates.nodes().get(coordinator) + ": " + reason);
             }
-            case Outcome.Done<Long> done ->
+            case Outcome.Done<Confirmation> done ->
                 throw new IllegalStateException("a mutation is durable without a dot, at placement " + done.value());
         };
     }
 
     /** A replica has finished with the delta. */
-    List<WriteEffect> applied(int replica, Outcome<Long> outcome) {
+    List<WriteEffect> applied(int replica, Outcome<Confirmation> outcome) {
         return settled(replica, outcome);
     }
 
@@ -251,15 +278,36 @@ final class WriteCoordination {
         return List.of(new WriteEffect.Mutate(replica));
     }
 
-    private List<WriteEffect> settled(int replica, Outcome<Long> outcome) {
+    private List<WriteEffect> settled(int replica, Outcome<?> outcome) {
         return switch (outcome) {
-            case Outcome.Done<Long> done -> {
+            case Outcome.Done<?> done -> {
+                if (done.value() instanceof Confirmation confirmation) {
+                    note(confirmation.fence());
+                }
                 acks.done(replica);
-                yield isReached() && !answered ? applied() : List.of();
+                yield isReached() && !answered ? reached() : List.of();
             }
-            case Outcome.Refused<Long>(Refusal refusal) -> unconfirmed(replica, refusal.detail());
-            case Outcome.Unknown<Long>(String reason) -> unconfirmed(replica, reason);
+            case Outcome.Refused<?>(Refusal refusal) -> unconfirmed(replica, refusal.detail());
+            case Outcome.Unknown<?>(String reason) -> unconfirmed(replica, reason);
         };
+    }
+
+    private void note(long told) {
+        if (told == Confirmation.UNKNOWN_FENCE) {
+            isDoubtful |= !isAskedAgain;
+        } else if (told > fence) {
+            fence = told;
+            isDoubtful = true;
+        }
+    }
+
+    /** Reads are not sure to see a write that one replica or a fallback has acknowledged, so it is not doubted. */
+    private List<WriteEffect> reached() {
+        if (!isDoubtful || keptFor != 0 || candidates.required() == 1) {
+            return applied();
+        }
+        answered = true;
+        return List.of(new WriteEffect.AskAgain(Objects.requireNonNull(assignment), fence));
     }
 
     private List<WriteEffect> unconfirmed(int replica, String reason) {

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Candidates;
+import io.dotkv.storage.api.StampedWrite;
 
 /** An effect of a write that the shell carries out. Replicas are indexes of its {@link Candidates}. */
 sealed interface WriteEffect {
@@ -18,6 +19,9 @@ sealed interface WriteEffect {
 
     /** Answer the client. */
     record Answer(Result<AppliedWrite> result) implements WriteEffect, RunningCoordination.Reply {}
+
+    /** Ask all replicas to confirm the write once more, and answer the client by that. */
+    record AskAgain(StampedWrite write, long fence) implements WriteEffect, RunningCoordination.Reply {}
 
     /** The replica did not confirm a write that was assigned: it will have to catch up. */
     record Unconfirmed(int replica) implements WriteEffect {}

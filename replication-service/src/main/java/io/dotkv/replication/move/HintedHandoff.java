@@ -12,6 +12,7 @@ import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.HintPage.Hint;
 import io.dotkv.storage.api.Outcome;
@@ -199,7 +200,7 @@ public final class HintedHandoff {
                 ended(hint, false);
                 return;
             }
-            GatheredAnswers.<Long>ask(
+            GatheredAnswers.<Confirmation>ask(
                     targets,
                     surroundings.scheduler(),
                     (replica, taker) -> replica.apply(
@@ -215,9 +216,9 @@ public final class HintedHandoff {
         }
 
         /** Whether a replica has the write, or all replicas have agreed on the events of its boot without this one. */
-        private boolean isTaken(Hint hint, Outcome<Long> outcome) {
-            return outcome instanceof Outcome.Done<Long>
-                    || (outcome instanceof Outcome.Refused<Long>(Refusal refusal)
+        private boolean isTaken(Hint hint, Outcome<Confirmation> outcome) {
+            return outcome instanceof Outcome.Done<Confirmation>
+                    || (outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal)
                             && refusal.reason() == Refusal.Reason.RETIRED
                             && hint.delta().events().stream().allMatch(this::isOver));
         }

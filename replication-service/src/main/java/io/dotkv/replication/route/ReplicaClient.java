@@ -7,6 +7,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -172,7 +173,7 @@ public final class ReplicaClient {
         send("read", request, 0, taker);
     }
 
-    public void apply(Requests.Apply request, Consumer<Outcome<Long>> taker) {
+    public void apply(Requests.Apply request, Consumer<Outcome<Confirmation>> taker) {
         long size = bytesOf(request.delta());
         if (enter(size)) {
             appliesBegun.incrementAndGet();

@@ -2,6 +2,7 @@ package io.dotkv.replication.route;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.Span;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
@@ -74,7 +75,7 @@ public final class TracedCalls {
         }
 
         @Override
-        public void ended(Outcome<Long> outcome) {
+        public void ended(Outcome<Confirmation> outcome) {
             end(span, outcome);
             listener.ended(outcome);
         }

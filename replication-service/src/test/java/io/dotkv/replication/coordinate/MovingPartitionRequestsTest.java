@@ -24,6 +24,7 @@ import io.dotkv.replication.coordinate.WriteEffect.Mutate;
 import io.dotkv.replication.coordinate.WriteEffect.Unconfirmed;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.TokenCodec;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.StampedWrite;
@@ -45,8 +46,8 @@ class MovingPartitionRequestsTest {
     private static final Delta DELTA =
             MultiValueRegister.replaceCovered(KEY, DOT, HybridTime.ofMillis(1), Bytes.utf8("v"), VersionVector.NONE);
     private static final StampedWrite MADE = new StampedWrite(DELTA, 0, false);
-    private static final Outcome<Long> DONE = Outcome.done(1L);
-    private static final Outcome<Long> LOST = Outcome.unknown("the connection broke");
+    private static final Outcome<Confirmation> DONE = Outcome.done(new Confirmation(1, 0));
+    private static final Outcome<Confirmation> LOST = Outcome.unknown("the connection broke");
     private static final TokenCodec TOKENS = new TokenCodec("ab".repeat(16), Bytes.wrap(new byte[32]));
     private static final Row ROW = new Row(DELTA.leaves(), DELTA.context());
     private static final Row EMPTY = new Row(List.of(), DotSet.EMPTY);
@@ -58,7 +59,7 @@ class MovingPartitionRequestsTest {
     private static WriteCoordination write(Consistency level, long reachable) {
         Operation.Write put =
                 new Operation.Write(KEY, Optional.of(Bytes.utf8("v")), Optional.empty(), level, "id-1", 1000);
-        return new WriteCoordination(put, moving(level, reachable), PARTITION, TOKENS);
+        return new WriteCoordination(put, moving(level, reachable), PARTITION, TOKENS, 0);
     }
 
     private static WriteCoordination assigned(Consistency level) {
@@ -128,7 +129,7 @@ class MovingPartitionRequestsTest {
 
     @Test
     void aNewReplicaDoesNotCoordinateWrites() {
-        Outcome<Long> refused =
+        Outcome<Confirmation> refused =
                 Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 1, "it may lack acknowledged writes"));
         WriteCoordination write = write(Consistency.ONE, 0b1111);
         write.start();

@@ -21,6 +21,7 @@ import io.dotkv.replication.coordinate.ReadEffect.Fail;
 import io.dotkv.replication.coordinate.ReadEffect.Repair;
 import io.dotkv.replication.coordinate.ReadEffect.Settle;
 import io.dotkv.replication.route.Candidates;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import java.util.List;
@@ -188,7 +189,8 @@ class ReadCoordinationTest {
         ReadCoordination read = started(Consistency.QUORUM, DotSet.EMPTY, true);
         read.answered(0, Outcome.done(STALE));
         assertThat(read.answered(1, Outcome.done(FRESH))).containsExactly(new Settle(0, REPAIR));
-        assertThat(read.settled(0, Outcome.done(1L))).containsExactly(new Answer(FRESH, List.of(A, B)));
+        assertThat(read.settled(0, Outcome.done(new Confirmation(1, 0))))
+                .containsExactly(new Answer(FRESH, List.of(A, B)));
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.dotkv.replication.coordinate.WriteEffect.Mutate;
 import io.dotkv.replication.coordinate.WriteEffect.Unconfirmed;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.TokenCodec;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Refusal.Reason;
@@ -51,8 +52,9 @@ class WriteCoordinationTest {
     private static final Delta DELTA =
             MultiValueRegister.replaceCovered(KEY, DOT, HybridTime.ofMillis(1), Bytes.utf8("v"), VersionVector.NONE);
     private static final StampedWrite ASSIGNMENT = new StampedWrite(DELTA, 2, false);
-    private static final Outcome<Long> DONE = Outcome.done(1L);
-    private static final Outcome<Long> LOST = Outcome.unknown("the connection broke");
+    private static final long VERSION = 7;
+    private static final Outcome<Confirmation> DONE = fenced(VERSION);
+    private static final Outcome<Confirmation> LOST = Outcome.unknown("the connection broke");
     private static final TokenCodec TOKENS =
             new TokenCodec("00000000000000000000000000000000", Bytes.wrap(new byte[32]));
 
@@ -61,6 +63,48 @@ class WriteCoordinationTest {
         WriteCoordination write = coordination(Consistency.QUORUM, 0b111);
         assertThat(write.start()).containsExactly(new Mutate(0));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Apply(1, DELTA), new Apply(2, DELTA));
+    }
+
+    @Test
+    void aWriteIsConfirmedAgainWhenAReplicaKnowsOfALaterBoot() {
+        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        write.assigned(ASSIGNMENT);
+        assertThat(write.ended(DONE)).isEmpty();
+        WriteEffect.AskAgain doubted = new WriteEffect.AskAgain(ASSIGNMENT, VERSION + 1);
+        assertThat(write.applied(1, fenced(VERSION + 1))).containsExactly(doubted);
+        assertThat(write.applied(2, DONE)).isEmpty();
+
+        WriteCoordination again = coordination(Consistency.QUORUM, 0b111);
+        assertThat(again.askAgain(doubted))
+                .containsExactly(new Apply(0, DELTA), new Apply(1, DELTA), new Apply(2, DELTA));
+        assertThat(again.applied(1, fenced(VERSION + 1))).isEmpty();
+        assertThat(only(again.applied(0, fenced(VERSION + 1)))).isInstanceOf(Result.Done.class);
+    }
+
+    @Test
+    void aReplicaWithoutABootCostsOneRoundMore() {
+        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        write.assigned(ASSIGNMENT);
+        write.applied(1, fenced(Confirmation.UNKNOWN_FENCE));
+        WriteEffect.AskAgain doubted = new WriteEffect.AskAgain(ASSIGNMENT, VERSION);
+        assertThat(write.ended(DONE)).containsExactly(doubted);
+
+        WriteCoordination again = coordination(Consistency.QUORUM, 0b111);
+        again.askAgain(doubted);
+        again.applied(1, fenced(Confirmation.UNKNOWN_FENCE));
+        assertThat(only(again.applied(0, DONE))).isInstanceOf(Result.Done.class);
+    }
+
+    @Test
+    void aWriteAtOneIsNeverConfirmedAgain() {
+        WriteCoordination write = started(Consistency.ONE, 0b111);
+        write.assigned(ASSIGNMENT);
+
+        assertThat(only(write.ended(fenced(VERSION + 1)))).isInstanceOf(Result.Done.class);
+    }
+
+    private static Outcome<Confirmation> fenced(long fence) {
+        return Outcome.done(new Confirmation(1, fence));
     }
 
     @Test
@@ -94,8 +138,8 @@ class WriteCoordinationTest {
 
     @Test
     void twoOfAPartitionWithOneReplicaIsRefusedClearly() {
-        WriteCoordination write =
-                new WriteCoordination(put(), new Candidates(List.of(A), 1, Consistency.TWO), PARTITION, TOKENS);
+        WriteCoordination write = new WriteCoordination(
+                put(), new Candidates(List.of(A), 1, Consistency.TWO), PARTITION, TOKENS, VERSION);
         assertThat(notApplied(write.start()).failure())
                 .isEqualTo(new Failure(
                         Failure.Reason.LEVEL_IMPOSSIBLE,
@@ -118,7 +162,8 @@ class WriteCoordinationTest {
                 put(),
                 new Candidates(List.of(A, B, C), 0b111, Consistency.LOCAL_QUORUM, 0b011, 0b011, 0b011),
                 PARTITION,
-                TOKENS);
+                TOKENS,
+                VERSION);
         assertThat(write.start()).containsExactly(new Mutate(0));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Apply(1, DELTA), new Apply(2, DELTA));
         assertThat(write.applied(2, DONE)).isEmpty();
@@ -133,11 +178,12 @@ class WriteCoordinationTest {
                 put(),
                 new Candidates(List.of(A, B, C), 0b001, Consistency.QUORUM).with(Map.of(1, fallback)),
                 PARTITION,
-                TOKENS);
+                TOKENS,
+                VERSION);
         assertThat(write.start()).containsExactly(new Mutate(0));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Keep(1, DELTA), new Unconfirmed(2));
         // Not by fallbacks alone: some replica must have it.
-        assertThat(write.kept(1, DONE)).isEmpty();
+        assertThat(write.kept(1, Outcome.done(1L))).isEmpty();
         assertThat(only(write.ended(DONE)))
                 .isEqualTo(new Result.Done<>(new AppliedWrite(
                         TOKENS.context(PARTITION, DELTA.context()),
@@ -280,7 +326,7 @@ class WriteCoordinationTest {
                 } else if (!isDeadline) {
                     failed++;
                 }
-                Outcome<Long> outcome = good ? DONE : LOST;
+                Outcome<Confirmation> outcome = good ? DONE : LOST;
                 List<WriteEffect> effects = isDeadline
                         ? write.expired()
                         : event == 0 ? write.ended(outcome) : write.applied(event, outcome);
@@ -316,7 +362,8 @@ class WriteCoordinationTest {
     }
 
     private static WriteCoordination coordination(Consistency level, long reachable) {
-        return new WriteCoordination(put(), new Candidates(List.of(A, B, C), reachable, level), PARTITION, TOKENS);
+        return new WriteCoordination(
+                put(), new Candidates(List.of(A, B, C), reachable, level), PARTITION, TOKENS, VERSION);
     }
 
     private static Operation.Write put() {
@@ -333,7 +380,7 @@ class WriteCoordinationTest {
         return (Failure.Progress) failed.failure().detail();
     }
 
-    private static Outcome<Long> refused(Reason reason) {
+    private static Outcome<Confirmation> refused(Reason reason) {
         return Outcome.refused(new Refusal(reason, 9, "the detail"));
     }
 

@@ -2,6 +2,7 @@ package io.dotkv.simulation.machine;
 
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -36,7 +37,7 @@ final class ObservedStorage extends ForwardingStorage {
             }
 
             @Override
-            public void ended(Outcome<Long> outcome) {
+            public void ended(Outcome<Confirmation> outcome) {
                 if (process.isAlive()) {
                     listener.ended(outcome);
                 }

@@ -2,6 +2,7 @@ package io.dotkv.simulation.machine;
 
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.simulation.history.TraceText;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -137,7 +138,7 @@ final class SimulatedStorage implements Storage {
     @Override
     public void mutate(Requests.Mutate request, MutationListener listener) {
         String what = "mutate " + TraceText.of(request.key());
-        line.<Long>send(what, request.deadlineNanos(), listener::ended, call -> {
+        line.<Confirmation>send(what, request.deadlineNanos(), listener::ended, call -> {
             Requests.Mutate there = new Requests.Mutate(
                     request.placement(), request.key(), request.mutation(), request.requestId(), call.deadlineNanos());
             call.storage().mutate(there, new Answering(call, what, listener));
@@ -145,7 +146,7 @@ final class SimulatedStorage implements Storage {
     }
 
     /** Carries the news of a mutation back to the client. */
-    private record Answering(ReconnectingLine.Call<Long> call, String what, MutationListener listener)
+    private record Answering(ReconnectingLine.Call<Confirmation> call, String what, MutationListener listener)
             implements MutationListener {
         @Override
         public void assigned(StampedWrite assignment) {
@@ -157,7 +158,7 @@ final class SimulatedStorage implements Storage {
         }
 
         @Override
-        public void ended(Outcome<Long> outcome) {
+        public void ended(Outcome<Confirmation> outcome) {
             call.end(what + " ended", outcome);
         }
     }

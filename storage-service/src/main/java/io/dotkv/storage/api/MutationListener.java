@@ -13,8 +13,8 @@ public interface MutationListener {
      */
     void assigned(StampedWrite assignment);
 
-    /** The change is durable here, or was refused, or its fate here is unknown. The value is the placement number. */
-    void ended(Outcome<Long> outcome);
+    /** The change is durable here, or was refused, or its fate here is unknown. */
+    void ended(Outcome<Confirmation> outcome);
 
     /**
      * Whether nobody waits for the mutation any more. Asked before it is begun, on any thread: then it is refused

@@ -62,12 +62,12 @@ public final class Requests {
     }
 
     /**
-     * Applies a delta of another replica. The answer is the replica's placement number.
+     * Applies a delta of another replica.
      *
      * @param requestId the id of the mutation that made the delta; empty for a repair
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos)
-            implements StorageCall.Timed<Long> {}
+            implements StorageCall.Timed<Confirmation> {}
 
     /**
      * Reads a page of rows in byte order of the key. It skips reserved keys, unless the prefix is reserved.

@@ -3,7 +3,6 @@ package io.dotkv.storage.grpc;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.AbsorbResponse;
 import io.dotkv.proto.storage.v1.Absorbed;
-import io.dotkv.proto.storage.v1.Applied;
 import io.dotkv.proto.storage.v1.ApplyResponse;
 import io.dotkv.proto.storage.v1.AssumeResponse;
 import io.dotkv.proto.storage.v1.DescribeResponse;
@@ -91,8 +90,8 @@ public final class StorageGrpcService implements BindableService {
                 .addMethod(rpc(
                         StorageServiceGrpc.getApplyMethod(),
                         request -> StorageRequestCodec.decode(request, deadline(request.getTimeoutMicros())),
-                        placement -> ApplyResponse.newBuilder()
-                                .setApplied(Applied.newBuilder().setPlacement(placement))
+                        confirmation -> ApplyResponse.newBuilder()
+                                .setApplied(StorageAnswerCodec.encode(confirmation))
                                 .build()))
                 .addMethod(rpc(
                         StorageServiceGrpc.getPaxosMethod(),

@@ -6,6 +6,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -161,7 +162,7 @@ final class MutateTask implements Task {
         }
     }
 
-    private void end(Outcome<Long> outcome) {
+    private void end(Outcome<Confirmation> outcome) {
         tell(() -> listener.ended(outcome));
     }
 
@@ -180,7 +181,7 @@ final class MutateTask implements Task {
         if (made != null && durableFirst) {
             tell(() -> listener.assigned(made));
         }
-        end(Outcome.done(state.placement()));
+        end(Outcome.done(new Confirmation(state.placement(), replica.fence())));
     }
 
     @Override

@@ -182,7 +182,7 @@ final class PaxosCalls {
         Requests.Apply apply = new Requests.Apply(call.placement(), delta, "", call.deadlineNanos());
         return submit(found, own, call, () -> {
                     found.replica().proposer().received(row, found.shard().clock());
-                    return row.isEmpty() ? Outcome.done(0L) : ReplicaWrites.apply(found, apply);
+                    return row.isEmpty() ? Outcome.done(found.replica()) : ReplicaWrites.apply(found, apply);
                 })
                 .thenApply(durable -> durable.map(done -> {
                     PartitionBallot promised = promise.ballot();

@@ -1,6 +1,7 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Delta;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
@@ -34,15 +35,18 @@ final class ReplicaWrites {
         this.quarantine = quarantine;
     }
 
-    CompletionStage<Outcome<Long>> apply(StorageState state, Requests.Apply request) {
+    CompletionStage<Outcome<Confirmation>> apply(StorageState state, Requests.Apply request) {
         Delta delta = request.delta();
         StorageState.Lookup found = state.find(delta.key(), request.placement(), false);
         return found instanceof StorageState.Found && !state.mayConfirm()
                 ? CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()))
-                : submit(found, Shard::submitWrite, delta.weightBytes(), taken -> apply(taken, request));
+                : submit(found, Shard::submitWrite, delta.weightBytes(), taken -> apply(taken, request))
+                        .thenApply(outcome ->
+                                outcome.map(replica -> new Confirmation(state.placement(), replica.fence())));
     }
 
-    static Outcome<Long> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
+    /** Stages a delta; the replica that has taken it. */
+    static Outcome<Replica> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
         Delta delta = request.delta();
         Refusal refusal = refusal(found, delta, request.placement(), request.deadlineNanos());
         if (refusal != null) {
@@ -54,7 +58,7 @@ final class ReplicaWrites {
             return Outcome.refused(found.state().retired());
         }
         found.shard().observe(delta);
-        return Outcome.done(found.state().placement());
+        return Outcome.done(found.replica());
     }
 
     CompletionStage<Outcome<Integer>> absorb(StorageState state, PullMessage message) {

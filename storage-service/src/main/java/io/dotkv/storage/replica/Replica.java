@@ -17,6 +17,7 @@ import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.StampedWrite;
@@ -214,6 +215,16 @@ public final class Replica {
     public void bootedIn(long epoch) {
         proposer.promise().raise(PartitionBallot.floor(epoch));
         bootEpoch = epoch;
+    }
+
+    /**
+     * See {@link Confirmation#fence}. To be read when the write is durable: a donor raises its promise and then takes
+     * its snapshot, so one of the two sees the other. Any thread.
+     */
+    public long fence() {
+        return bootEpoch < 0
+                ? Confirmation.UNKNOWN_FENCE
+                : proposer.promise().ballot().epoch();
     }
 
     /** Its part in the protocol for strict keys. */

@@ -8,6 +8,7 @@ import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
@@ -48,8 +49,8 @@ class BadInputTest {
         }
 
         @Override
-        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-            return CompletableFuture.completedFuture(Outcome.done(7L));
+        public CompletionStage<Outcome<Confirmation>> apply(Requests.Apply request) {
+            return CompletableFuture.completedFuture(Outcome.done(new Confirmation(7, 3)));
         }
 
         @Override
@@ -73,7 +74,8 @@ class BadInputTest {
             });
             assertThat(both.remote.isReachable()).isTrue();
             var apply = both.remote.call(Messages.apply(1, System.nanoTime() + 10_000_000_000L));
-            assertThat(apply.toCompletableFuture().get(10, TimeUnit.SECONDS)).isEqualTo(Outcome.done(7L));
+            assertThat(apply.toCompletableFuture().get(10, TimeUnit.SECONDS))
+                    .isEqualTo(Outcome.done(new Confirmation(7, 3)));
         }
     }
 

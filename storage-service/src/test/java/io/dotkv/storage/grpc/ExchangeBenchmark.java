@@ -10,6 +10,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import java.lang.management.ManagementFactory;
@@ -102,7 +103,7 @@ final class ExchangeBenchmark {
                     .whenComplete(this::ended);
         }
 
-        private void ended(Outcome<Long> outcome, Throwable failure) {
+        private void ended(Outcome<Confirmation> outcome, Throwable failure) {
             if (!(outcome instanceof Outcome.Done)) {
                 throw new IllegalStateException("" + outcome, failure);
             }
@@ -116,25 +117,26 @@ final class ExchangeBenchmark {
     }
 
     private static final class InlineStorage extends ScriptedStorage {
-        private final CompletionStage<Outcome<Long>> answer = CompletableFuture.completedFuture(Outcome.done(7L));
+        private final CompletionStage<Outcome<Confirmation>> answer =
+                CompletableFuture.completedFuture(Outcome.done(new Confirmation(7, 3)));
 
         @Override
-        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+        public CompletionStage<Outcome<Confirmation>> apply(Requests.Apply request) {
             return answer;
         }
     }
 
     /** Answers like a shard: everything that waits, one after the other, on one thread. */
     private static final class ShardStorage extends ScriptedStorage {
-        private final LinkedBlockingQueue<CompletableFuture<Outcome<Long>>> queue = new LinkedBlockingQueue<>();
+        private final LinkedBlockingQueue<CompletableFuture<Outcome<Confirmation>>> queue = new LinkedBlockingQueue<>();
 
         ShardStorage() {
             Thread.ofPlatform().daemon().name("shard").start(this::answer);
         }
 
         @Override
-        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-            CompletableFuture<Outcome<Long>> answer = new CompletableFuture<>();
+        public CompletionStage<Outcome<Confirmation>> apply(Requests.Apply request) {
+            CompletableFuture<Outcome<Confirmation>> answer = new CompletableFuture<>();
             queue.add(answer);
             return answer;
         }
@@ -142,7 +144,7 @@ final class ExchangeBenchmark {
         private void answer() {
             try {
                 while (true) {
-                    queue.take().complete(Outcome.done(7L));
+                    queue.take().complete(Outcome.done(new Confirmation(7, 3)));
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -15,6 +15,7 @@ import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
@@ -74,7 +75,7 @@ class ExchangeBoundsTest {
     @Test
     void whenTheServerTakesNothingCallsBeyondTheBoundAreRefusedAndThoseBeforeItNeverSent() {
         try (InProcess both = InProcess.connectedTo(new DeafService(), SMALL)) {
-            List<CompletionStage<Outcome<Long>>> calls = new ArrayList<>();
+            List<CompletionStage<Outcome<Confirmation>>> calls = new ArrayList<>();
             for (int call = 1; call <= 150; call++) {
                 calls.add(both.apply(call));
             }
@@ -94,7 +95,7 @@ class ExchangeBoundsTest {
     void whenTheServerTakesNothingTheBytesThatWaitAreBoundedToo() {
         try (InProcess both = InProcess.connectedTo(new DeafService(), SMALL)) {
             String large = "x".repeat(20_000);
-            List<CompletionStage<Outcome<Long>>> calls = new ArrayList<>();
+            List<CompletionStage<Outcome<Confirmation>>> calls = new ArrayList<>();
             for (int call = 1; call <= 3; call++) {
                 calls.add(both.apply(call, large));
             }
@@ -140,13 +141,13 @@ class ExchangeBoundsTest {
             Counting counting = new Counting(both);
             both.startServer(counting);
             both.time.runUntil(both.remote::isReachable, 5 * SECOND);
-            List<CompletionStage<Outcome<Long>>> calls = new ArrayList<>();
+            List<CompletionStage<Outcome<Confirmation>>> calls = new ArrayList<>();
             for (int call = 1; call <= 25; call++) {
                 calls.add(both.apply(call));
             }
             runAll(tasks);
             assertThat(counting.callsPerMessage).containsExactly(10, 10, 5);
-            both.storage.applies.forEach(call -> call.answer().complete(Outcome.done(7L)));
+            both.storage.applies.forEach(call -> call.answer().complete(Outcome.done(new Confirmation(7, 3))));
             assertThat(calls).noneMatch(call -> call.toCompletableFuture().isDone());
             runAll(tasks);
             assertThat(calls).allMatch(call -> call.toCompletableFuture().isDone());
@@ -202,7 +203,7 @@ class ExchangeBoundsTest {
             }
             assertThat(both.storage.applies).hasSize(100);
             for (int answered = 0; answered < 500; answered++) {
-                both.storage.applies.remove().answer().complete(Outcome.done(7L));
+                both.storage.applies.remove().answer().complete(Outcome.done(new Confirmation(7, 3)));
                 assertThat(both.storage.applies).hasSizeLessThanOrEqualTo(110);
             }
             assertThat(repliesOf(responses)).hasSize(500);
@@ -256,7 +257,7 @@ class ExchangeBoundsTest {
                             .setRead(io.dotkv.proto.storage.v1.ReadRequest.getDefaultInstance()))
                     .addCalls(applies(2, 1).getCalls(0))
                     .build());
-            both.storage.applies.remove().answer().complete(Outcome.done(7L));
+            both.storage.applies.remove().answer().complete(Outcome.done(new Confirmation(7, 3)));
             assertThat(repliesOf(responses)).extracting(Reply::getId).containsExactly(1L, 2L, 3L);
             assertThat(repliesOf(responses).get(1).getRefusal().getDetail())
                     .isEqualTo("a key has 1 to 4096 bytes, not 0");

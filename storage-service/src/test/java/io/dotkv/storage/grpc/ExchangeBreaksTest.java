@@ -6,6 +6,7 @@ import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Row;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.StampedWrite;
@@ -78,7 +79,7 @@ class ExchangeBreaksTest {
         var mutation = both.storage.mutations.remove();
         mutation.listener().assigned(assignment);
         both.killServer();
-        mutation.listener().ended(Outcome.done(7L));
+        mutation.listener().ended(Outcome.done(new Confirmation(7, 3)));
         assertThat(heard.events()).hasSize(2).startsWith(assignment);
         assertThat(heard.events().getLast()).isInstanceOf(Outcome.Unknown.class);
     }

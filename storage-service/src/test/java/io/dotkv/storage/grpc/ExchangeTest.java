@@ -12,6 +12,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -46,8 +47,8 @@ class ExchangeTest {
             var applied = both.remote.call(apply);
             var inStorage = both.storage.applies.remove();
             assertThat(inStorage.request()).isEqualTo(apply);
-            inStorage.answer().complete(Outcome.done(7L));
-            assertThat(applied).isCompletedWithValue(Outcome.done(7L));
+            inStorage.answer().complete(Outcome.done(new Confirmation(7, 3)));
+            assertThat(applied).isCompletedWithValue(Outcome.done(new Confirmation(7, 3)));
             var read = both.remote.call(new Requests.Read(7, sent.delta().key(), both.in(SECOND)));
             Row row = Samples.row(random);
             both.storage.reads.remove().answer().complete(Outcome.done(row));
@@ -57,19 +58,19 @@ class ExchangeTest {
 
     @Test
     void answersOutOfOrderReachTheirCalls() {
-        List<CompletionStage<Outcome<Long>>> answers = new ArrayList<>();
+        List<CompletionStage<Outcome<Confirmation>>> answers = new ArrayList<>();
         for (int call = 1; call <= 100; call++) {
             answers.add(both.apply(call));
         }
-        List<ScriptedStorage.Waiting<Requests.Apply, Long>> waiting = new ArrayList<>(both.storage.applies);
+        List<ScriptedStorage.Waiting<Requests.Apply, Confirmation>> waiting = new ArrayList<>(both.storage.applies);
         Collections.reverse(waiting);
         for (var call : waiting) {
             call.answer()
-                    .complete(Outcome.done(
-                            call.request().delta().events().getFirst().counter()));
+                    .complete(Outcome.done(new Confirmation(
+                            call.request().delta().events().getFirst().counter(), 0)));
         }
         for (int call = 1; call <= 100; call++) {
-            assertThat(answers.get(call - 1)).isCompletedWithValue(Outcome.done((long) call));
+            assertThat(answers.get(call - 1)).isCompletedWithValue(Outcome.done(new Confirmation(call, 0)));
         }
     }
 
@@ -80,8 +81,8 @@ class ExchangeTest {
         StampedWrite assignment = new StampedWrite(Messages.put(5, "3 apples"), 2, false);
         mutation.listener().assigned(assignment);
         assertThat(heard.events()).containsExactly(assignment);
-        mutation.listener().ended(Outcome.done(7L));
-        assertThat(heard.events()).containsExactly(assignment, Outcome.done(7L));
+        mutation.listener().ended(Outcome.done(new Confirmation(7, 3)));
+        assertThat(heard.events()).containsExactly(assignment, Outcome.done(new Confirmation(7, 3)));
     }
 
     @Test
@@ -159,7 +160,7 @@ class ExchangeTest {
         StampedWrite assignment = new StampedWrite(Messages.put(5, "v"), 0, false);
         mutation.listener().assigned(assignment);
         both.time.runFor(2 * SECOND);
-        mutation.listener().ended(Outcome.done(7L));
+        mutation.listener().ended(Outcome.done(new Confirmation(7, 3)));
         assertThat(heard.events()).hasSize(2).startsWith(assignment);
         assertThat(heard.events().getLast()).isInstanceOf(Outcome.Unknown.class);
     }
@@ -169,14 +170,15 @@ class ExchangeTest {
         Heard heard = both.mutate("new value");
         var mutation = both.storage.mutations.remove();
         mutation.listener().assigned(new StampedWrite(Messages.put(5, "old value"), 0, true));
-        mutation.listener().ended(Outcome.done(7L));
+        mutation.listener().ended(Outcome.done(new Confirmation(7, 3)));
         assertThat(heard.events()).singleElement().isInstanceOf(Outcome.Refused.class);
         Heard again = both.mutate("old value");
         var retry = both.storage.mutations.remove();
         retry.listener().assigned(new StampedWrite(Messages.put(5, "old value"), 0, true));
-        retry.listener().ended(Outcome.done(7L));
+        retry.listener().ended(Outcome.done(new Confirmation(7, 3)));
         assertThat(again.events())
-                .containsExactly(new StampedWrite(Messages.put(5, "old value"), 0, true), Outcome.done(7L));
+                .containsExactly(
+                        new StampedWrite(Messages.put(5, "old value"), 0, true), Outcome.done(new Confirmation(7, 3)));
     }
 
     @Test
@@ -188,7 +190,7 @@ class ExchangeTest {
             }
 
             @Override
-            public void ended(Outcome<Long> outcome) {
+            public void ended(Outcome<Confirmation> outcome) {
                 throw new IllegalStateException("a bug in ended");
             }
         };
@@ -196,7 +198,7 @@ class ExchangeTest {
         var read = both.read();
         var mutation = both.storage.mutations.remove();
         mutation.listener().assigned(new StampedWrite(Messages.put(5, "v"), 0, false));
-        mutation.listener().ended(Outcome.done(7L));
+        mutation.listener().ended(Outcome.done(new Confirmation(7, 3)));
         both.storage.reads.remove().answer().complete(Outcome.done(Row.EMPTY));
         assertThat(read).isCompletedWithValue(Outcome.done(Row.EMPTY));
     }

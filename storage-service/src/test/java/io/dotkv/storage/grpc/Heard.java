@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc;
 
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.StampedWrite;
@@ -23,7 +24,7 @@ final class Heard implements MutationListener {
     }
 
     @Override
-    public void ended(Outcome<Long> outcome) {
+    public void ended(Outcome<Confirmation> outcome) {
         events.add(outcome);
     }
 

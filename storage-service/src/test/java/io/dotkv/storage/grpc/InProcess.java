@@ -3,6 +3,7 @@ package io.dotkv.storage.grpc;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
@@ -109,11 +110,11 @@ final class InProcess implements AutoCloseable {
         return remote.call(Messages.read(in(SECOND)));
     }
 
-    CompletionStage<Outcome<Long>> apply(long counter) {
+    CompletionStage<Outcome<Confirmation>> apply(long counter) {
         return apply(counter, "value " + counter);
     }
 
-    CompletionStage<Outcome<Long>> apply(long counter, String value) {
+    CompletionStage<Outcome<Confirmation>> apply(long counter, String value) {
         return remote.call(new Requests.Apply(7, Messages.put(counter, value), "", in(SECOND)));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
@@ -34,19 +35,21 @@ class LoopbackTest {
         private final ScheduledExecutorService threads = new ScheduledThreadPoolExecutor(3);
 
         @Override
-        public CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
+        public CompletionStage<Outcome<Confirmation>> apply(Requests.Apply request) {
             long counter = request.delta().events().getFirst().counter();
-            CompletableFuture<Outcome<Long>> answer = new CompletableFuture<>();
+            CompletableFuture<Outcome<Confirmation>> answer = new CompletableFuture<>();
             switch ((int) (counter % 5)) {
-                case 0 -> answer.complete(Outcome.done(counter));
-                case 1, 2 -> threads.execute(() -> answer.complete(Outcome.done(counter)));
+                case 0 -> answer.complete(Outcome.done(new Confirmation(counter, 0)));
+                case 1, 2 -> threads.execute(() -> answer.complete(Outcome.done(new Confirmation(counter, 0))));
                 case 3 -> {
                     var _ = threads.schedule(
-                            () -> answer.complete(Outcome.done(counter)), counter % 40, TimeUnit.MILLISECONDS);
+                            () -> answer.complete(Outcome.done(new Confirmation(counter, 0))),
+                            counter % 40,
+                            TimeUnit.MILLISECONDS);
                 }
                 default -> {
                     if (counter % 100 != 4) {
-                        threads.execute(() -> answer.complete(Outcome.done(counter)));
+                        threads.execute(() -> answer.complete(Outcome.done(new Confirmation(counter, 0))));
                     }
                 }
             }
@@ -81,7 +84,8 @@ class LoopbackTest {
                         both.remote
                                 .call(Messages.apply(expected, now + (never ? TEN_SECONDS / 20 : 2 * TEN_SECONDS)))
                                 .whenComplete((outcome, failure) -> {
-                                    if (outcome != null && outcome.equals(Outcome.done(expected))) {
+                                    if (outcome != null
+                                            && outcome.equals(Outcome.done(new Confirmation(expected, 0)))) {
                                         right.incrementAndGet();
                                     } else if (never && outcome instanceof Outcome.Unknown) {
                                         unknown.incrementAndGet();

@@ -12,6 +12,7 @@ import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.storage.StorageRig;
 import io.dotkv.storage.api.Assignment;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -127,7 +128,7 @@ class RemoteIsLikeLocalTest {
                         1, Key.of(key), Optional.of(Bytes.utf8(value)), Optional.empty(), key + value, soon()),
                 heard);
         Until.isTrue("the put has ended", () -> heard.events().size() == 2);
-        assertThat(heard.events().getLast()).isEqualTo(Outcome.done(1L));
+        assertThat(heard.events().getLast()).isEqualTo(Outcome.done(new Confirmation(1, 0)));
     }
 
     private static LocalStorage storage(int seed) {

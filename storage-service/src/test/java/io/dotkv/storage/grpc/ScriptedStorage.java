@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
@@ -38,7 +39,7 @@ class ScriptedStorage implements Storage {
     record Mutation(Requests.Mutate request, MutationListener listener) {}
 
     final Queue<Waiting<Requests.Read, Row>> reads = new ConcurrentLinkedQueue<>();
-    final Queue<Waiting<Requests.Apply, Long>> applies = new ConcurrentLinkedQueue<>();
+    final Queue<Waiting<Requests.Apply, Confirmation>> applies = new ConcurrentLinkedQueue<>();
     final Queue<Mutation> mutations = new ConcurrentLinkedQueue<>();
     final Queue<Object> others = new ConcurrentLinkedQueue<>();
     Outcome<AssignmentAck> assumed = Outcome.unknown("not scripted");
@@ -94,8 +95,8 @@ class ScriptedStorage implements Storage {
         mutations.add(new Mutation(request, listener));
     }
 
-    CompletionStage<Outcome<Long>> apply(Requests.Apply request) {
-        Waiting<Requests.Apply, Long> call = new Waiting<>(request, new CompletableFuture<>());
+    CompletionStage<Outcome<Confirmation>> apply(Requests.Apply request) {
+        Waiting<Requests.Apply, Confirmation> call = new Waiting<>(request, new CompletableFuture<>());
         applies.add(call);
         return call.answer();
     }

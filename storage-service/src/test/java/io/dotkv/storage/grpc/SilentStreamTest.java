@@ -13,6 +13,7 @@ import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -113,7 +114,7 @@ class SilentStreamTest {
         return session;
     }
 
-    private CompletionStage<Outcome<Long>> apply(ExchangeSession session, long counter) {
+    private CompletionStage<Outcome<Confirmation>> apply(ExchangeSession session, long counter) {
         Requests.Apply request = Messages.apply(counter, both.in(10 * SECOND));
         var call = PendingCall.apply(request);
         session.send(call, both.in(0));
@@ -126,7 +127,7 @@ class SilentStreamTest {
         ExchangeSession next = session();
         Stream first = peer.streams.get(1);
         Stream second = peer.streams.get(2);
-        List<CompletionStage<Outcome<Long>>> answers = new ArrayList<>();
+        List<CompletionStage<Outcome<Confirmation>>> answers = new ArrayList<>();
         for (long counter = 1; counter <= 5; counter++) {
             answers.add(apply(old, counter));
         }
@@ -142,7 +143,8 @@ class SilentStreamTest {
         first.calls.forEach(first::durable);
         assertThat(answers).noneMatch(answer -> answer.toCompletableFuture().isDone());
         second.calls.forEach(second::durable);
-        assertThat(answers).allSatisfy(answer -> assertThat(outcomeOf(answer)).isEqualTo(Outcome.done(7L)));
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(outcomeOf(answer)).isEqualTo(Outcome.done(new Confirmation(7, 3))));
     }
 
     @Test
@@ -182,7 +184,7 @@ class SilentStreamTest {
     void whatFindsNoRoomOnTheNewStreamIsOfUnknownOutcome() {
         ExchangeSession old = session();
         ExchangeSession next = session(few(2));
-        List<CompletionStage<Outcome<Long>>> answers = new ArrayList<>();
+        List<CompletionStage<Outcome<Confirmation>>> answers = new ArrayList<>();
         for (long counter = 1; counter <= 3; counter++) {
             answers.add(apply(old, counter));
         }
@@ -229,7 +231,7 @@ class SilentStreamTest {
         both.time.runFor(SECOND);
         assertThat(silent.calls).isEmpty();
         assertThat(heard.events()).singleElement().isInstanceOf(Outcome.Refused.class);
-        CompletionStage<Outcome<Long>> apply = both.remote.call(Messages.apply(1, both.in(SECOND / 2)));
+        CompletionStage<Outcome<Confirmation>> apply = both.remote.call(Messages.apply(1, both.in(SECOND / 2)));
         both.time.runFor(SECOND);
         assertThat(reasonOf(apply)).isIn(Refusal.Reason.EXPIRED, Refusal.Reason.UNREACHABLE);
     }

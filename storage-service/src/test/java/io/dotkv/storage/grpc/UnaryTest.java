@@ -27,6 +27,7 @@ import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.HintPage.Hint;
@@ -232,7 +233,7 @@ class UnaryTest {
         var mutation = both.storage.mutations.remove();
         mutation.listener().assigned(new StampedWrite(Messages.put(5, "v"), 1, false));
         assertThat(answer.isDone()).isFalse();
-        mutation.listener().ended(Outcome.done(7L));
+        mutation.listener().ended(Outcome.done(new Confirmation(7, 3)));
         assertThat(answer.get(1, TimeUnit.SECONDS).getAssigned().getReplaced()).isEqualTo(1);
     }
 

@@ -23,6 +23,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.testkit.NotedSpan;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.storage.StorageRig;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -68,7 +69,7 @@ class LocalStorageTest {
 
     @Test
     void aMutationThatNobodyWaitsForAnyMoreIsNotBegun() {
-        CompletableFuture<Outcome<Long>> ended = new CompletableFuture<>();
+        CompletableFuture<Outcome<Confirmation>> ended = new CompletableFuture<>();
         ann.storage().mutate(putting("cart", "apples"), new MutationListener() {
             @Override
             public void assigned(StampedWrite stamped) {
@@ -76,7 +77,7 @@ class LocalStorageTest {
             }
 
             @Override
-            public void ended(Outcome<Long> outcome) {
+            public void ended(Outcome<Confirmation> outcome) {
                 ended.complete(outcome);
             }
 
@@ -145,13 +146,13 @@ class LocalStorageTest {
             }
 
             @Override
-            public void ended(Outcome<Long> outcome) {
+            public void ended(Outcome<Confirmation> outcome) {
                 heard.add("ended " + outcome);
                 told.ended(outcome);
             }
         });
         done(told.ended);
-        assertThat(heard).containsExactly("assigned [1.1:1]", "ended " + Outcome.done(1L));
+        assertThat(heard).containsExactly("assigned [1.1:1]", "ended " + Outcome.done(new Confirmation(1, 0)));
     }
 
     @Test
@@ -163,7 +164,7 @@ class LocalStorageTest {
             }
 
             @Override
-            public void ended(Outcome<Long> outcome) {
+            public void ended(Outcome<Confirmation> outcome) {
                 throw new IllegalStateException("a test's listener does not want to know");
             }
         };

@@ -11,11 +11,13 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.proto.storage.v1.Applied;
 import io.dotkv.proto.storage.v1.Assigned;
 import io.dotkv.proto.storage.v1.Covered;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.RefusalReason;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.Refusal;
@@ -47,6 +49,19 @@ public final class StorageAnswerCodec {
                 .setPlacement(refusal.placement())
                 .setDetail(refusal.detail())
                 .build();
+    }
+
+    public static Applied encode(Confirmation confirmation) {
+        return Applied.newBuilder()
+                .setPlacement(confirmation.placement())
+                .setFence(confirmation.fence())
+                .build();
+    }
+
+    public static Confirmation decode(Applied applied) throws MalformedException {
+        long fence = applied.getFence();
+        return new Confirmation(
+                StorageRequestCodec.placement(applied.getPlacement()), fence < 0 ? Confirmation.UNKNOWN_FENCE : fence);
     }
 
     public static Refusal decode(io.dotkv.proto.storage.v1.Refusal refusal) {

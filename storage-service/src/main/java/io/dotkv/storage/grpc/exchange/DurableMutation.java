@@ -1,6 +1,7 @@
 package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.Dot;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -40,16 +41,16 @@ public final class DurableMutation implements MutationListener {
     }
 
     @Override
-    public void ended(Outcome<Long> ended) {
+    public void ended(Outcome<Confirmation> ended) {
         StampedWrite assigned = assignment;
         switch (ended) {
-            case Outcome.Done<Long> done ->
+            case Outcome.Done<Confirmation> done ->
                 outcome.complete(
                         assigned == null
                                 ? Outcome.unknown("the storage said durable and assigned no dot")
                                 : Outcome.done(assigned));
-            case Outcome.Refused<Long> refused -> outcome.complete(Outcome.refused(refused.refusal()));
-            case Outcome.Unknown<Long> unknown -> outcome.complete(Outcome.unknown(unknown.reason()));
+            case Outcome.Refused<Confirmation> refused -> outcome.complete(Outcome.refused(refused.refusal()));
+            case Outcome.Unknown<Confirmation> unknown -> outcome.complete(Outcome.unknown(unknown.reason()));
         }
     }
 

@@ -3,9 +3,9 @@ package io.dotkv.storage.grpc.exchange;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
-import io.dotkv.proto.storage.v1.Applied;
 import io.dotkv.proto.storage.v1.Lost;
 import io.dotkv.proto.storage.v1.Reply;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -41,7 +41,7 @@ final class ExchangeReply {
         answer(outcome, failure, ExchangeReply::row);
     }
 
-    void ofApply(@Nullable Outcome<Long> outcome, @Nullable Throwable failure) {
+    void ofApply(@Nullable Outcome<Confirmation> outcome, @Nullable Throwable failure) {
         answer(outcome, failure, ExchangeReply::durable);
     }
 
@@ -105,8 +105,8 @@ final class ExchangeReply {
         }
     }
 
-    private void durable(long placement) {
-        last(reply().setDurable(Applied.newBuilder().setPlacement(placement)).build());
+    private void durable(Confirmation confirmation) {
+        last(reply().setDurable(StorageAnswerCodec.encode(confirmation)).build());
     }
 
     private void refused(Refusal refusal) {
@@ -159,7 +159,7 @@ final class ExchangeReply {
         }
 
         @Override
-        public void ended(Outcome<Long> outcome) {
+        public void ended(Outcome<Confirmation> outcome) {
             stream.ended(id);
             if (refusedAsReused) {
                 refused(DurableMutation.reusedRequestId(request));

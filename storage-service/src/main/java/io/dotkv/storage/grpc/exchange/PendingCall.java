@@ -6,6 +6,7 @@ import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.Reply;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -61,7 +62,7 @@ public abstract sealed class PendingCall {
         return new Single<>(Single.READ, request, request.deadlineNanos());
     }
 
-    public static Single<Requests.Apply, Long> apply(Requests.Apply request) {
+    public static Single<Requests.Apply, Confirmation> apply(Requests.Apply request) {
         return new Single<>(Single.APPLY, request, request.deadlineNanos());
     }
 
@@ -164,10 +165,10 @@ public abstract sealed class PendingCall {
                 (call, request, now) -> call.setRead(StorageRequestCodec.encode(request, now)),
                 Reply.AnswerCase.ROW,
                 reply -> AlgebraCodec.decode(reply.getRow()));
-        private static final Kind<Requests.Apply, Long> APPLY = new Kind<>(
+        private static final Kind<Requests.Apply, Confirmation> APPLY = new Kind<>(
                 (call, request, now) -> call.setApply(StorageRequestCodec.encode(request, now)),
                 Reply.AnswerCase.DURABLE,
-                reply -> StorageRequestCodec.placement(reply.getDurable().getPlacement()));
+                reply -> StorageAnswerCodec.decode(reply.getDurable()));
 
         private static final Kind<PaxosCall, PaxosReply> PAXOS = new Kind<>(
                 (call, request, now) -> call.setPaxos(PaxosCodec.encode(request, now)),
@@ -296,7 +297,7 @@ public abstract sealed class PendingCall {
             if (!assigned) {
                 throw new MalformedException("it says durable, and no dot was assigned");
             }
-            end(Outcome.done(StorageRequestCodec.placement(reply.getDurable().getPlacement())));
+            end(Outcome.done(StorageAnswerCodec.decode(reply.getDurable())));
         }
 
         @Override
@@ -312,7 +313,7 @@ public abstract sealed class PendingCall {
             end(Outcome.unknown(why));
         }
 
-        private void end(Outcome<Long> outcome) {
+        private void end(Outcome<Confirmation> outcome) {
             if (!ended) {
                 ended = true;
                 tell(() -> listener.ended(outcome));
