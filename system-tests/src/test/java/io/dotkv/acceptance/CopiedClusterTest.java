@@ -91,8 +91,9 @@ final class CopiedClusterTest extends OnSharedCluster {
                         .mapToObj(number -> Integer.toString(number).repeat(1 << 20))
                         .toArray(String[]::new));
         String endpoint = cluster.node(3).endpoint();
-        assertThat(Calls.command(endpoint, "scan", "--prefix", "huge")).contains("and 4 concurrent values");
-        Calls.command(endpoint, "delete", "--yes", "--prefix", "huge");
+        assertThat(Calls.command(endpoint, "scan", "--prefix", "huge", "--timeout", "60s"))
+                .contains("and 4 concurrent values");
+        Calls.command(endpoint, "delete", "--yes", "--prefix", "huge", "--timeout", "60s");
         assertThat(Calls.get(cluster.node(1), "huge", ALL).getPresence()).isEqualTo(Presence.NOT_FOUND);
     }
 
