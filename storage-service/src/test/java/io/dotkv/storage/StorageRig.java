@@ -183,7 +183,8 @@ public final class StorageRig implements AutoCloseable {
                 .orElseThrow();
         try {
             return provider.open(
-                    new EngineSettings(folder.resolve("engine"), 8 << 20, 8 << 20, EngineSettings.Compression.LZ4));
+                    new EngineSettings(folder.resolve("engine"), 8 << 20, 8 << 20, EngineSettings.Compression.LZ4)
+                            .withShards(settings.threads().shards()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

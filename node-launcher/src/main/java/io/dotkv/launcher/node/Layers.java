@@ -159,7 +159,8 @@ final class Layers {
                         settings.memory().blockCache(),
                         settings.memory().memtables(),
                         FileLimits.ofProcess().engineFiles(),
-                        choice.compression()));
+                        choice.compression(),
+                        settings.storageSettings().threads().shards()));
         IdentityStore identity = engine.isDurable()
                 ? new FileIdentityStore(NodeSettings.identityIn(settings.data()), choice.acceptsCopy())
                 : new MemoryIdentityStore();

@@ -1,6 +1,6 @@
 package io.dotkv.storage.api.engine;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -112,18 +112,28 @@ public interface Engine extends View, AutoCloseable {
         void deleteRange(byte[] from, byte[] to);
     }
 
-    /** Changes that are carried out together, in order. */
+    /** Changes that are carried out together, in order. It keeps the arrays that it is given. */
     final class Batch implements Changes {
-        private final List<Consumer<Changes>> changes;
+        private static final int FIRST_CHANGES = 16;
+        private static final byte PUT = 0;
+        private static final byte DELETE = 1;
+        private static final byte DELETE_RANGE = 2;
+
+        private final @Nullable Consumer<Changes> source;
+        private byte[] kinds = {};
+
+        /** Two for each change. */
+        private byte[][] operands = {};
+
+        private int size;
         private long freedBytes;
-        private boolean sorted;
 
         public Batch() {
-            this(new ArrayList<>());
+            this(null);
         }
 
-        private Batch(List<Consumer<Changes>> changes) {
-            this.changes = changes;
+        private Batch(@Nullable Consumer<Changes> source) {
+            this.source = source;
         }
 
         /**
@@ -131,29 +141,41 @@ public interface Engine extends View, AutoCloseable {
          * deleted ranges, then each key once, in ascending order. Nothing is added to it.
          */
         public static Batch sorted(Consumer<Changes> source) {
-            Batch batch = new Batch(List.of(source));
-            batch.sorted = true;
-            return batch;
+            return new Batch(source);
         }
 
         /** Whether it was made by {@link #sorted}. */
         public boolean isSorted() {
-            return sorted;
+            return source != null;
         }
 
         @Override
         public void put(byte[] key, byte[] value) {
-            changes.add(to -> to.put(key, value));
+            add(PUT, key, value);
         }
 
         @Override
         public void delete(byte[] key) {
-            changes.add(to -> to.delete(key));
+            add(DELETE, key, key);
         }
 
         @Override
         public void deleteRange(byte[] from, byte[] to) {
-            changes.add(map -> map.deleteRange(from, to));
+            add(DELETE_RANGE, from, to);
+        }
+
+        private void add(byte kind, byte[] first, byte[] second) {
+            if (size == kinds.length) {
+                if (source != null) {
+                    throw new IllegalStateException("nothing is added to a sorted batch");
+                }
+                kinds = Arrays.copyOf(kinds, Math.max(FIRST_CHANGES, 2 * size));
+                operands = Arrays.copyOf(operands, 2 * kinds.length);
+            }
+            kinds[size] = kind;
+            operands[2 * size] = first;
+            operands[2 * size + 1] = second;
+            size++;
         }
 
         /** Notes that its changes delete values of this size, so that the engine can give back their space. */
@@ -166,17 +188,30 @@ public interface Engine extends View, AutoCloseable {
         }
 
         public boolean isEmpty() {
-            return changes.isEmpty();
+            return source == null && size == 0;
         }
 
-        /** The batch with only the first so many of the changes. */
+        /** The batch with only the first so many of the changes. A sorted batch counts as one change. */
         public Batch first(int count) {
-            return new Batch(changes.subList(0, Math.min(count, changes.size())));
+            Batch first = new Batch(count > 0 ? source : null);
+            for (int index = 0; index < Math.min(count, size); index++) {
+                first.add(kinds[index], operands[2 * index], operands[2 * index + 1]);
+            }
+            return first;
         }
 
         /** Carries the changes out. */
         public void applyTo(Changes map) {
-            changes.forEach(change -> change.accept(map));
+            if (source != null) {
+                source.accept(map);
+            }
+            for (int index = 0; index < size; index++) {
+                switch (kinds[index]) {
+                    case PUT -> map.put(operands[2 * index], operands[2 * index + 1]);
+                    case DELETE -> map.delete(operands[2 * index]);
+                    default -> map.deleteRange(operands[2 * index], operands[2 * index + 1]);
+                }
+            }
         }
     }
 }

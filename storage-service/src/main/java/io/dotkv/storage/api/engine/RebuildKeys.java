@@ -59,6 +59,32 @@ public class RebuildKeys {
         return new byte[] {1};
     }
 
+    /**
+     * Partition and kind of a key as one number. A short key is filled with zeros: a greater key has no smaller one.
+     */
+    public static int prefixOf(byte[] key) {
+        return prefixOf(key, 0, key.length);
+    }
+
+    /** The same for a key within an array. */
+    public static int prefixOf(byte[] bytes, int offset, int length) {
+        int prefix = 0;
+        for (int index = 0; index < HEADER; index++) {
+            prefix = prefix << Byte.SIZE | (index < length ? bytes[offset + index] & 0xff : 0);
+        }
+        return prefix;
+    }
+
+    /** Whether keys with this {@linkplain #prefixOf prefix} belong to a partition, or to the storage as a whole. */
+    public static boolean isOfPartition(int prefix) {
+        return prefix < (0xffff00 | Byte.toUnsignedInt(FIRST_OF_STORAGE));
+    }
+
+    /** Whether a key is that of a {@link #replica}. */
+    public static boolean isOfReplica(byte[] key) {
+        return key.length == HEADER && key[HEADER - 1] == REPLICA;
+    }
+
     protected final ByteBuffer place(byte kind, int more) {
         return ByteBuffer.allocate(HEADER + more).putShort(partition).put(kind);
     }

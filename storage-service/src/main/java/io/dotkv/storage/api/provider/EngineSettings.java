@@ -11,9 +11,16 @@ import java.nio.file.Path;
  *     longer log to replay at start. Default 64 MiB
  * @param maxOpenFiles how many of its files it keeps open at a time; more saves opening them. Default 512
  * @param compression {@code none}, {@code lz4} (default) or {@code zstd}: smaller files for more CPU in the background
+ * @param shards how many threads write at a time; each has the partitions whose number leaves the same remainder.
+ *     Default 1
  */
 public record EngineSettings(
-        Path directory, long blockCacheBytes, long memtableBytes, int maxOpenFiles, Compression compression) {
+        Path directory,
+        long blockCacheBytes,
+        long memtableBytes,
+        int maxOpenFiles,
+        Compression compression,
+        int shards) {
     private static final int MAX_OPEN_FILES = 512;
 
     /** How blocks are compressed. */
@@ -23,9 +30,13 @@ public record EngineSettings(
         ZSTD
     }
 
-    /** With as many open files as is the default. */
+    /** With the default numbers of open files and shards. */
     public EngineSettings(Path directory, long blockCacheBytes, long memtableBytes, Compression compression) {
-        this(directory, blockCacheBytes, memtableBytes, MAX_OPEN_FILES, compression);
+        this(directory, blockCacheBytes, memtableBytes, MAX_OPEN_FILES, compression, 1);
+    }
+
+    public EngineSettings withShards(int count) {
+        return new EngineSettings(directory, blockCacheBytes, memtableBytes, maxOpenFiles, compression, count);
     }
 
     /** The defaults. */
