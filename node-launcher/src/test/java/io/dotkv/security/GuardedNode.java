@@ -107,7 +107,7 @@ final class GuardedNode implements AutoCloseable {
         Stream.of(
                         security.service(),
                         new Members(),
-                        new ReplicationGrpcService(rpcs, () -> "id", new ByteBudget(1 << 20)),
+                        new ReplicationGrpcService(rpcs, () -> "id", new ByteBudget(1 << 20), () -> Runnable::run),
                         new StrictGrpcService(rpcs),
                         new LockGrpcService(rpcs),
                         new FeedGrpcService(rpcs),

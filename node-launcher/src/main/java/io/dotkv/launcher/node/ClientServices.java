@@ -47,7 +47,8 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         return List.of(
                 LayerService.of(
-                        new ReplicationGrpcService(rpcs, new RequestIds(ports.random()), answers),
+                        new ReplicationGrpcService(
+                                rpcs, new RequestIds(ports.random()), answers, ports.loops()::current),
                         self,
                         new LayoutHeader(local::layoutVersion),
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),

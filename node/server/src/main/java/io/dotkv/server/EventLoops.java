@@ -17,6 +17,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -44,6 +45,19 @@ public final class EventLoops implements AutoCloseable {
     /** One of the threads: what is given to it runs in order. */
     public Executor one() {
         return workers.next();
+    }
+
+    /**
+     * The loop of the calling thread: what is given to it runs at the end of its turn. For other threads it runs at
+     * once.
+     */
+    public Executor current() {
+        for (EventExecutor loop : workers) {
+            if (loop.inEventLoop()) {
+                return loop;
+            }
+        }
+        return Runnable::run;
     }
 
     public Class<? extends Channel> channelType() {

@@ -62,8 +62,10 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 : Map.of();
         this.coordination = new WriteCoordination(
                 write,
-                candidates.with(Maps.transformValues(
-                        fallbacks, fallback -> fallback.keeper().node())),
+                fallbacks.isEmpty()
+                        ? candidates
+                        : candidates.with(Maps.transformValues(
+                                fallbacks, fallback -> fallback.keeper().node())),
                 partition,
                 topology.tokens(),
                 topology.agreement().state().version());

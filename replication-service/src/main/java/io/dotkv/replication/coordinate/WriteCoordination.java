@@ -332,10 +332,14 @@ final class WriteCoordination {
                 made.replaced(),
                 storedBy(),
                 dot(),
-                candidates.fallbacks().entrySet().stream()
-                        .filter(fallback -> (keptFor >>> fallback.getKey() & 1) != 0)
-                        .map(Map.Entry::getValue)
-                        .toList())));
+                keptFor == 0 ? List.of() : keepers())));
+    }
+
+    private List<NodeId> keepers() {
+        return candidates.fallbacks().entrySet().stream()
+                .filter(fallback -> (keptFor >>> fallback.getKey() & 1) != 0)
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /**

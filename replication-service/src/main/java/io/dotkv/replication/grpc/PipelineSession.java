@@ -28,13 +28,13 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pipeline. Operations arrive on the stream's thread, and answers are sent as each operation ends, from any thread.
+ * One pipeline. Operations arrive on the stream's thread, and end on any thread.
  *
- * <p>Only one thread at a time writes to the stream, and only while it is ready: others leave their answer in the
- * queue. An operation is in flight until its answer has been handed to the stream, and for each that is, one more is
- * asked of the client. So the queue is bounded by the number in flight, and a client that does not read its answers is
- * not listened to. Its bytes are bounded by the room that all pipelines share: a value for which there is none is not
- * answered, but a failure in its place.
+ * <p>Their answers wait in a queue. The stream's event loop writes all that are there at the end of its turn, while the
+ * stream is ready. An operation is in flight until its answer has been handed to the stream, and for each that is, one
+ * more is asked of the client. So the queue is bounded by the number in flight, and a client that does not read its
+ * answers is not listened to. Its bytes are bounded by the room that all pipelines share: a value for which there is
+ * none is not answered, but a failure in its place.
  *
  * <p>When its session ends, it takes no more operations, and answers those under way first. So its status holds for
  * exactly the operations without an answer.
@@ -51,9 +51,10 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private final Queue<PipelineResponse> answers = new ConcurrentLinkedQueue<>();
     private final Set<Slot> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
-    private final SerialTask writer = new SerialTask(Runnable::run, this::write);
+    private final SerialTask writer;
 
     private long handedBytes;
+    private int arrived;
     private volatile @Nullable Future<?> session;
     private volatile @Nullable Status denial;
     private volatile boolean halfClosed;
@@ -69,6 +70,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
         this.rpcs = rpcs;
         this.context = context;
         this.room = room;
+        this.writer = new SerialTask(service.loop(), this::write);
         this.out = (ServerCallStreamObserver<PipelineResponse>) out;
     }
 
@@ -229,10 +231,22 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private final class Slot {
 
         private final long id;
+        private final int number = arrived++;
         private volatile @Nullable Future<?> operation;
 
         Slot(long id) {
             this.id = id;
+        }
+
+        /** The first use of an identity hash is a call into the Java machine. */
+        @Override
+        public int hashCode() {
+            return number;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other;
         }
 
         <T> void serve(

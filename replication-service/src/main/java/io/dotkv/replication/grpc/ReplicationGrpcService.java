@@ -41,6 +41,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Offers plain keys, data types and the care of replicas over gRPC. Calls, batches and pipelines share the codecs. */
@@ -49,12 +50,15 @@ public final class ReplicationGrpcService implements BindableService {
     private final Rpcs rpcs;
     private final ReplicationRequestCodec codec;
     private final ByteBudget room;
+    private final Supplier<Executor> loop;
 
     /**
      * @param requestIds makes ids for writes whose client gave none
      * @param room for the answers that the clients of pipelines have not read
+     * @param loop gives the event loop of the calling thread
      */
-    public ReplicationGrpcService(Rpcs rpcs, Supplier<String> requestIds, ByteBudget room) {
+    public ReplicationGrpcService(Rpcs rpcs, Supplier<String> requestIds, ByteBudget room, Supplier<Executor> loop) {
+        this.loop = loop;
         this.rpcs = rpcs;
         this.codec = new ReplicationRequestCodec(
                 rpcs.settings().maxValueBytes(), rpcs.settings().isSloppy(), requestIds, rpcs.clock()::wallMillis);
@@ -83,6 +87,11 @@ public final class ReplicationGrpcService implements BindableService {
                 .addMethod(ReplicationServiceGrpc.getPullNowMethod(), rpcs.unary(this::pullNow))
                 .addMethod(ReplicationServiceGrpc.getGetPullsMethod(), rpcs.unary(this::getPulls))
                 .build();
+    }
+
+    /** The event loop of the calling thread. */
+    Executor loop() {
+        return loop.get();
     }
 
     Decoded<AppliedWrite, PutResponse> put(PutRequest request, long deadlineNanos) {

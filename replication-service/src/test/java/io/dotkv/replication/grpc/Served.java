@@ -41,7 +41,7 @@ public final class Served implements AutoCloseable {
         Supplier<String> requestIds = () -> "made-" + ids.incrementAndGet();
         try {
             server = InProcessServerBuilder.forName(name)
-                    .addService(new ReplicationGrpcService(rpcs, requestIds, room))
+                    .addService(new ReplicationGrpcService(rpcs, requestIds, room, () -> Runnable::run))
                     .build()
                     .start();
         } catch (IOException e) {

@@ -12,6 +12,7 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
 import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,7 +79,9 @@ public final class RequestCheck {
     }
 
     private static Bytes first(int maxBytes, ByteString bytes) {
-        return Bytes.wrap((bytes.size() > maxBytes ? bytes.substring(0, maxBytes) : bytes).toByteArray());
+        return bytes.size() > maxBytes
+                ? Bytes.wrap(bytes.substring(0, maxBytes).toByteArray())
+                : AlgebraCodec.decode(bytes);
     }
 
     /** A key or a prefix, which must not select internal rows. */
