@@ -1,0 +1,145 @@
+package io.dotkv.engine.log;
+
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends one sorted batch to the newest segment, and counts what it makes garbage. The index is changed afterwards, by
+ * {@link #forIndex}. A failure of the disk is an {@link UncheckedIOException}.
+ */
+final class BatchAppender implements Engine.Changes {
+    /** The very array stands for a value that is unreadable. */
+    static final byte[] DAMAGED = new byte[0];
+
+    private final SegmentWriter writer;
+    private final SegmentList segments;
+    private final Engine index;
+    private final LiveBytes live;
+
+    /** The deleted ranges, joined so that none overlap. */
+    private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
+
+    private byte @Nullable [] lastKey;
+    private long[] offsets = new long[16];
+    private int puts;
+    private long deletedBytes;
+
+    BatchAppender(SegmentWriter writer, SegmentList segments, Engine index, LiveBytes live) {
+        this.writer = writer;
+        this.segments = segments;
+        this.index = index;
+        this.live = live;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public void put(byte[] key, byte[] value) {
+        supersede(key);
+        Location location = append(value == DAMAGED ? RecordKind.DAMAGED : RecordKind.PUT, key, value);
+        live.add(writer.segment, key, location.length());
+        if (puts == offsets.length) {
+            offsets = Arrays.copyOf(offsets, 2 * puts);
+        }
+        offsets[puts++] = location.offset();
+    }
+
+    /** A key that the index lacks needs no tombstone: if the log has a value of it, it has a newer tombstone too. */
+    @Override
+    public void delete(byte[] key) {
+        int bytes = supersede(key);
+        if (bytes > 0) {
+            deletedBytes += bytes;
+            append(RecordKind.DELETE, key, SegmentRecord.NOTHING);
+        }
+    }
+
+    @Override
+    public void deleteRange(byte[] from, byte[] to) {
+        if (lastKey != null) {
+            throw new IllegalArgumentException("a sorted batch deletes a range after its first key");
+        }
+        long before = deletedBytes;
+        try (Cursor keys = index.scan(from, to)) {
+            while (keys.next()) {
+                deletedBytes += rangeOf(keys.key()) != null ? 0 : forget(keys.key(), keys.value());
+            }
+        }
+        if (deletedBytes > before) {
+            append(RecordKind.DELETE_RANGE, from, to);
+            join(from, to);
+        }
+    }
+
+    private void join(byte[] from, byte[] to) {
+        Map.Entry<byte[], byte[]> lower = rangeOf(from);
+        Map.Entry<byte[], byte[]> upper = rangeOf(to);
+        byte[] start = lower == null ? from : lower.getKey();
+        byte[] end = upper == null ? to : upper.getValue();
+        ranges.subMap(start, end).clear();
+        ranges.put(start, end);
+    }
+
+    private Map.@Nullable Entry<byte[], byte[]> rangeOf(byte[] key) {
+        Map.Entry<byte[], byte[]> range = ranges.floorEntry(key);
+        return range != null && Arrays.compareUnsigned(key, range.getValue()) < 0 ? range : null;
+    }
+
+    /** Returns the size of the record that the key had, or 0. */
+    private int supersede(byte[] key) {
+        if (lastKey != null && Arrays.compareUnsigned(lastKey, key) >= 0) {
+            throw new IllegalArgumentException("the keys of a sorted batch do not ascend");
+        }
+        lastKey = key;
+        byte[] indexed = rangeOf(key) != null ? null : index.get(key);
+        return indexed == null ? 0 : forget(key, indexed);
+    }
+
+    private int forget(byte[] key, byte[] indexed) {
+        Location location = segments.locate(indexed);
+        live.add(segments.of(location), key, -location.length());
+        return location.length();
+    }
+
+    private Location append(RecordKind kind, byte[] key, byte[] value) {
+        try {
+            return writer.append(kind, key, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The size of the records whose keys it has deleted. */
+    long deletedBytes() {
+        return deletedBytes;
+    }
+
+    /** The batch that was appended, with locations in place of its values. */
+    Engine.Batch forIndex(Engine.Batch appended) {
+        return Engine.Batch.sorted(to -> appended.applyTo(new Engine.Changes() {
+            private int next;
+
+            @Override
+            public void put(byte[] key, byte[] value) {
+                int length = SegmentRecord.length(key.length, value.length);
+                to.put(key, new Location(writer.segment.number, offsets[next++], length).encode());
+            }
+
+            @Override
+            public void delete(byte[] key) {
+                to.delete(key);
+            }
+
+            @Override
+            public void deleteRange(byte[] from, byte[] end) {
+                to.deleteRange(from, end);
+            }
+        }));
+    }
+}
