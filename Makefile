@@ -147,6 +147,13 @@ demo: jdk $(DISTRIBUTION) ## start three nodes on localhost:3001-3003 and print 
 bench: jdk $(DISTRIBUTION) ## benchmark a running cluster, such as that of make demo (ARGS="--workload put")
 	@JAVA_HOME="$(JDK)" exec bin/dotkv bench --floor $(ARGS)
 
+PAGE := docs/performance.md
+
+.PHONY: bench-peers
+bench-peers: jdk $(DISTRIBUTION) ## compare with etcd, Cassandra and Valkey, and write docs/performance.md (ARGS="--rows put", PAGE= only prints)
+	$(MVN) $(QUIET) -f tools/peers compile
+	@JAVA_HOME="$(JDK)" exec tools/peers/bench $(if $(PAGE),--page $(PAGE)) $(ARGS)
+
 .PHONY: sim
 sim: jdk $(DISTRIBUTION) ## simulate whole clusters with faults: fresh seeds for SECONDS=60, or SEED=… with its trace (ARGS="--nodes 5")
 	@JAVA_HOME="$(JDK)" exec bin/dotkv sim $(if $(SEED),--seed $(SEED)) $(if $(SECONDS),--seconds $(SECONDS)) $(ARGS)
@@ -174,4 +181,4 @@ image: jdk $(SBOM) ## build the container image dotkv:latest
 
 .PHONY: clean
 clean: ## delete everything that was built
-	rm -rf target system-tests/target $(MODULES:%=%/target)
+	rm -rf target system-tests/target tools/peers/target $(MODULES:%=%/target)
