@@ -1,6 +1,7 @@
 package io.dotkv.engine.journal.disk;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -19,6 +20,13 @@ public interface DiskFile extends AutoCloseable {
 
     /** Like {@link #read}, unless that would wait for the disk, or fail: then it returns false. */
     boolean readCached(long position, MemorySegment into);
+
+    /** A part of the file that does not change any more, to be read until the arena is closed. May be a copy. */
+    default MemorySegment map(long position, long size, Arena arena) throws IOException {
+        MemorySegment copy = arena.allocate(size);
+        read(position, copy);
+        return copy;
+    }
 
     void write(long position, MemorySegment from) throws IOException;
 

@@ -9,9 +9,11 @@ import io.dotkv.kernel.system.PrivateFiles;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -103,6 +105,26 @@ final class SystemFile implements DiskFile {
                 cachedDescriptor = path == null ? -1 : PageCache.open(path);
             }
             return cachedDescriptor;
+        }
+    }
+
+    @Override
+    public MemorySegment map(long position, long size, Arena arena) throws IOException {
+        // An interrupt would close the channel before it has mapped anything.
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            synchronized (openFiles) {
+                if (path == null) {
+                    return DiskFile.super.map(position, size, arena);
+                }
+                try (FileChannel mapping = FileChannel.open(path, READ)) {
+                    return mapping.map(FileChannel.MapMode.READ_ONLY, position, size, arena);
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
