@@ -106,6 +106,24 @@ public final class DotSet {
         return List.of(actors);
     }
 
+    /** How many {@link #actors} there are. With the next three methods, a set is walked without a copy. */
+    public int actorCount() {
+        return actors.length;
+    }
+
+    public Actor actorAt(int index) {
+        return actors[index];
+    }
+
+    /** How many numbers {@link #runsOf} has for the actor at an index. */
+    public int boundCount(int index) {
+        return runs[index].length;
+    }
+
+    public long boundAt(int index, int bound) {
+        return runs[index][bound];
+    }
+
     /** The runs of an actor, as {@link #ofRuns} takes them; empty for none. */
     public long[] runsOf(Actor actor) {
         int index = indexOf(actor);
@@ -153,7 +171,7 @@ public final class DotSet {
 
     /** Every dot of both sets. */
     public DotSet union(DotSet other) {
-        return other.isEmpty()
+        return containsAll(other)
                 ? this
                 : isEmpty() ? other : DotSetBuilder.combine(this, other, floors.union(other.floors), Runs::union);
     }
@@ -163,8 +181,11 @@ public final class DotSet {
      * other's floor of the node is lower, also what the other has of them.
      */
     public DotSet minus(DotSet other) {
-        return isEmpty() || other.isEmpty()
-                ? this
+        if (other.isEmpty()) {
+            return this;
+        }
+        return other.containsAll(this)
+                ? EMPTY
                 : DotSetBuilder.restrict(this, other, floors.minus(other.floors), Runs::minus);
     }
 
@@ -280,10 +301,11 @@ public final class DotSet {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof DotSet set
-                && floors.equals(set.floors)
-                && Arrays.equals(actors, set.actors)
-                && Arrays.deepEquals(runs, set.runs);
+        return this == other
+                || (other instanceof DotSet set
+                        && floors.equals(set.floors)
+                        && Arrays.equals(actors, set.actors)
+                        && Arrays.deepEquals(runs, set.runs));
     }
 
     @Override

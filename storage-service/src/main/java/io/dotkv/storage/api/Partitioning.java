@@ -1,7 +1,5 @@
 package io.dotkv.storage.api;
 
-import com.google.common.hash.HashFunction;
-import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.feed.HistoryRecord;
@@ -13,8 +11,6 @@ import io.dotkv.storage.api.feed.HistoryRecord;
  * @param partitions how many there are, a power of two
  */
 public record Partitioning(int partitions) {
-    private static final HashFunction HASH = Hashing.murmur3_128();
-
     public Partitioning {
         if (partitions < 1 || partitions > PartitionId.MAX_PARTITIONS || Integer.bitCount(partitions) != 1) {
             throw new IllegalArgumentException("the number of partitions is a power of two up to "
@@ -29,7 +25,7 @@ public record Partitioning(int partitions) {
         if (HistoryRecord.isOfHistory(key)) {
             return new PartitionId(HistoryRecord.partitionOf(key) % partitions);
         }
-        long hash = HASH.hashBytes(key.bytes().array()).asLong();
+        long hash = Murmur3.of(key.bytes().array()).first();
         return new PartitionId((int) (hash >>> (64 - Integer.numberOfTrailingZeros(partitions))));
     }
 }

@@ -15,8 +15,10 @@ import java.util.List;
 public record StampedWrite(Delta delta, int replaced, boolean repeated) {
     /** The first try of a mutation that has made one row out of another. Equal values that went are counted once. */
     public static StampedWrite of(Delta delta, Row before, Row after) {
-        if (before.leaves().isEmpty()) {
-            return new StampedWrite(delta, 0, false);
+        if (before.leaves().size() < 2) {
+            boolean isReplaced = !before.leaves().isEmpty()
+                    && after.leaf(before.leaves().getFirst().dot()).isEmpty();
+            return new StampedWrite(delta, isReplaced ? 1 : 0, false);
         }
         DotSet kept = after.dots();
         long replaced = before.leaves().stream()

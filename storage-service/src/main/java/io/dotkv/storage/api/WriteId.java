@@ -1,10 +1,11 @@
 package io.dotkv.storage.api;
 
-import com.google.common.hash.HashFunction;
-import com.google.common.hash.Hashing;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,30 +16,43 @@ public record WriteId(long firstHalf, long secondHalf) {
     /** How many bytes its encoding has. */
     public static final int BYTES = 16;
 
-    private static final HashFunction HASH = Hashing.murmur3_128();
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** The name of a request for a key, or null when the request has no id: it is then never a retry. */
     public static @Nullable WriteId of(String requestId, Key key) {
         if (requestId.isEmpty()) {
             return null;
         }
-        return decode(HASH.newHasher()
-                .putInt(requestId.length())
-                .putUnencodedChars(requestId)
-                .putBytes(key.bytes().array())
-                .hash()
-                .asBytes());
+        int idBytes = Character.BYTES * requestId.length();
+        byte[] hashed = endingWith(key, Integer.BYTES + idBytes);
+        INTS.set(hashed, 0, requestId.length());
+        for (int index = 0; index < requestId.length(); index++) {
+            CHARS.set(hashed, Integer.BYTES + Character.BYTES * index, requestId.charAt(index));
+        }
+        return hashOf(hashed);
     }
 
     /** A name that no request has: of the last reset of a counter. */
     public static WriteId ofReset(Key key, Bytes path) {
-        return decode(HASH.newHasher()
+        byte[] hashed = endingWith(key, 2 * Integer.BYTES + path.length());
+        ByteBuffer.wrap(hashed)
+                .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(-1)
                 .putInt(path.length())
-                .putBytes(path.array())
-                .putBytes(key.bytes().array())
-                .hash()
-                .asBytes());
+                .put(path.array());
+        return hashOf(hashed);
+    }
+
+    private static byte[] endingWith(Key key, int bytesBefore) {
+        byte[] bytes = new byte[bytesBefore + key.bytes().length()];
+        System.arraycopy(key.bytes().array(), 0, bytes, bytesBefore, key.bytes().length());
+        return bytes;
+    }
+
+    private static WriteId hashOf(byte[] bytes) {
+        Murmur3 hash = Murmur3.of(bytes);
+        return new WriteId(Long.reverseBytes(hash.first()), Long.reverseBytes(hash.second()));
     }
 
     /** Of so many bytes at least. */
@@ -48,6 +62,10 @@ public record WriteId(long firstHalf, long secondHalf) {
     }
 
     public byte[] encode() {
-        return ByteBuffer.allocate(BYTES).putLong(firstHalf).putLong(secondHalf).array();
+        return encodeTo(ByteBuffer.allocate(BYTES)).array();
+    }
+
+    public ByteBuffer encodeTo(ByteBuffer buffer) {
+        return buffer.putLong(firstHalf).putLong(secondHalf);
     }
 }

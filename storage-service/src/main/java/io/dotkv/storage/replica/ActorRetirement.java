@@ -53,9 +53,11 @@ final class ActorRetirement {
      * have been discarded.
      */
     boolean areRetired(List<Dot> events) {
-        return events.stream()
-                .anyMatch(event -> log.clock().floorOf(event.actor().node())
-                        > event.actor().boot());
+        DotSet clock = log.clock();
+        return clock.hasFloors()
+                && events.stream()
+                        .anyMatch(event -> clock.floorOf(event.actor().node())
+                                > event.actor().boot());
     }
 
     /** Whether a delta shows a leaf of a retired actor that the row here does not have. */

@@ -1,12 +1,12 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.write.RowChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,8 @@ final class ReadView {
     Row read(Key key, boolean cachedOnly) throws DamagedRowException {
         while (true) {
             ReplicaView now = reading;
-            Row row = now.rows().get(key);
+            RowChange change = now.changes().get(key);
+            Row row = change == null ? null : change.before();
             if (row == null) {
                 row = cachedOnly ? store.cachedRow(engine, key) : store.row(engine, key);
                 if (row == null) {
@@ -67,8 +68,7 @@ final class ReadView {
                     // A batch came in between: the row may be newer than the clock.
                     continue;
                 }
-                Row coming = now.overwriting().get(key);
-                if (coming != null && mayBe(row, coming)) {
+                if (change != null && mayBe(row, change.after())) {
                     if (failed) {
                         throw new EngineException(
                                 "the batch that changes the row failed; what is on disk is known after the next "
@@ -90,8 +90,7 @@ final class ReadView {
         if (found.leaves().isEmpty() || coming.leaves().isEmpty()) {
             return found.leaves().isEmpty() && coming.leaves().isEmpty();
         }
-        Dot first = coming.leaves().getFirst().dot();
-        return found.leaves().stream().anyMatch(leaf -> leaf.dot().equals(first));
+        return found.leaf(coming.leaves().getFirst().dot()).isPresent();
     }
 
     @SuppressWarnings("ReferenceEquality")

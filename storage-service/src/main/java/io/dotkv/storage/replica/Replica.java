@@ -432,6 +432,7 @@ public final class Replica {
             return false;
         }
         mustSync = retired.isChanged() || log.raisesFloor() || staging.hasGroups();
+        staging.strip(log.clock());
         staging.addTo(batch, store.keys(), expiry.index());
         rows.writes().addTo(batch);
         rows.answers().addTo(batch);
@@ -442,7 +443,7 @@ public final class Replica {
         catchUp.addTo(batch, store.keys());
         mustSync |= catchUp.isVoteChanging();
         mustSync |= life.placement().addTo(batch, store.keys());
-        readers.show(readers.now().during(staging.rowsBefore(), staging.overwriting()));
+        readers.show(readers.now().during(staging.changes()));
         return true;
     }
 
@@ -461,9 +462,11 @@ public final class Replica {
 
     /** The last flush is durable: readers may see it. */
     public void written() {
-        Set<Key> groups =
-                rows.staging().keys().stream().filter(KeySpace::isGroup).collect(Collectors.toSet());
-        rows.staging().clear();
+        Staging staging = rows.staging();
+        Set<Key> groups = staging.hasGroups()
+                ? staging.keys().stream().filter(KeySpace::isGroup).collect(Collectors.toSet())
+                : Set.of();
+        staging.clear();
         rows.writes().written();
         catchUp.written();
         readers.show(present());

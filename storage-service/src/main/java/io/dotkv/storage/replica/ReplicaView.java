@@ -4,11 +4,11 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
-import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PartitionClock.ResumePoint;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;
+import io.dotkv.storage.replica.write.RowChange;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,7 @@ import java.util.Optional;
  *
  * @param voting whether the replica takes part in reads
  * @param logRecords how many events are in the log
- * @param rows that the batch changes, as they were
- * @param overwriting rows that the batch overwrites unread, as they will be
+ * @param changes what the batch that is being written does to rows
  * @param retired the promises about retired actors, all durable
  * @param unnamed the events whose names are not known here and may be known elsewhere
  * @param placement the placement number, durable: no request made under an older one is served
@@ -32,15 +31,14 @@ public record ReplicaView(
         DotSet clock,
         boolean voting,
         long logRecords,
-        Map<Key, Row> rows,
-        Map<Key, Row> overwriting,
+        Map<Key, RowChange> changes,
         List<Retirement> retired,
         DotSet unnamed,
         long placement,
         Optional<ResumePoint> resume) {
     /** What a replica that holds nothing shows. */
     static final ReplicaView NOTHING =
-            new ReplicaView(DotSet.EMPTY, false, 0, Map.of(), Map.of(), List.of(), DotSet.EMPTY, 0, Optional.empty());
+            new ReplicaView(DotSet.EMPTY, false, 0, Map.of(), List.of(), DotSet.EMPTY, 0, Optional.empty());
 
     /** What there is while no batch is being written. */
     static ReplicaView of(EventLog log, boolean voting, RetiredActors retired, RowWriter rows, long placement) {
@@ -48,7 +46,6 @@ public record ReplicaView(
                 log.clock(),
                 voting,
                 log.size(),
-                Map.of(),
                 Map.of(),
                 retired.all(),
                 rows.writeIds().unknown(),
@@ -76,11 +73,11 @@ public record ReplicaView(
 
     /** The same of a replica that takes no part in reads. */
     ReplicaView withoutVote() {
-        return new ReplicaView(clock, false, logRecords, rows, overwriting, retired, unnamed, placement, resume);
+        return new ReplicaView(clock, false, logRecords, changes, retired, unnamed, placement, resume);
     }
 
     /** The same while a batch is being written. */
-    ReplicaView during(Map<Key, Row> before, Map<Key, Row> coming) {
-        return new ReplicaView(clock, voting, logRecords, before, coming, retired, unnamed, placement, resume);
+    ReplicaView during(Map<Key, RowChange> batch) {
+        return new ReplicaView(clock, voting, logRecords, batch, retired, unnamed, placement, resume);
     }
 }

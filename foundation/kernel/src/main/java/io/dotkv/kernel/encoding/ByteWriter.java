@@ -10,7 +10,7 @@ public final class ByteWriter {
     private int length;
 
     public ByteWriter(int expectedBytes) {
-        array = new byte[Math.max(16, expectedBytes)];
+        array = new byte[expectedBytes];
     }
 
     public void writeByte(int value) {
@@ -20,13 +20,18 @@ public final class ByteWriter {
 
     /** An unsigned number in 1 to 10 bytes, 7 bits to a byte, lowest first. */
     public void writeVarint(long value) {
-        ensure(10);
+        ensure(varintBytes(value));
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             array[length++] = (byte) ((rest & 0x7f) | 0x80);
             rest >>>= 7;
         }
         array[length++] = (byte) rest;
+    }
+
+    /** How many bytes {@link #writeVarint} takes for a number. */
+    static int varintBytes(long value) {
+        return (Long.SIZE - 1 - Long.numberOfLeadingZeros(value | 1)) / 7 + 1;
     }
 
     /** 8 bytes, highest first. */
@@ -65,8 +70,9 @@ public final class ByteWriter {
         writeInt((int) checksum.getValue());
     }
 
+    /** What was written. Not a copy if it has exactly the expected size: a further write goes to another array. */
     public byte[] toByteArray() {
-        return Arrays.copyOf(array, length);
+        return length == array.length ? array : Arrays.copyOf(array, length);
     }
 
     private void ensure(int more) {

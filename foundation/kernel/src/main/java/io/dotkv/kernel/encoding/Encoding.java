@@ -1,5 +1,7 @@
 package io.dotkv.kernel.encoding;
 
+import static io.dotkv.kernel.encoding.ByteWriter.varintBytes;
+
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -34,32 +36,41 @@ public final class Encoding {
     private static final int RENEWED_ROW_VERSION = 3;
     private static final int MAX_ACTORS = 1 << 20;
 
+    /** Enough for the usual residual context. */
+    private static final int CONTEXT_BYTES = 64;
+
     private Encoding() {}
 
     public static void writeDotSet(ByteWriter writer, DotSet set) {
-        List<Actor> floors = set.floors();
-        List<Actor> actors = set.actors();
-        writer.writeVarint(2L * actors.size() + (floors.isEmpty() ? 0 : 1));
-        if (!floors.isEmpty()) {
+        writer.writeVarint(2L * set.actorCount() + (set.hasFloors() ? 1 : 0));
+        if (set.hasFloors()) {
+            List<Actor> floors = set.floors();
             writer.writeVarint(floors.size());
-            for (Actor first : floors) {
-                writer.writeVarint(first.node());
-                writer.writeVarint(first.boot());
+            floors.forEach(first -> writeActor(writer, first));
+        }
+        for (int index = 0; index < set.actorCount(); index++) {
+            writeActor(writer, set.actorAt(index));
+            if (set.boundCount(index) == 2 && set.boundAt(index, 0) == 1) {
+                writer.writeVarint(1);
+                writer.writeVarint(set.boundAt(index, 1));
+            } else {
+                writeLengths(writer, lengthsOf(set.runsOf(set.actorAt(index))));
             }
         }
-        for (Actor actor : actors) {
-            writer.writeVarint(actor.node());
-            writer.writeVarint(actor.boot());
-            long[] lengths = lengthsOf(set.runsOf(actor));
-            writer.writeVarint(lengths.length);
-            for (long length : lengths) {
-                writer.writeVarint(length);
-            }
+    }
+
+    private static void writeLengths(ByteWriter writer, long[] lengths) {
+        writer.writeVarint(lengths.length);
+        for (long length : lengths) {
+            writer.writeVarint(length);
         }
     }
 
     public static DotSet readDotSet(ByteReader reader) throws MalformedException {
         int header = reader.readSize(2 * Math.min(MAX_ACTORS, reader.remaining() / 4) + 1);
+        if (header == 0) {
+            return DotSet.EMPTY;
+        }
         int count = header / 2;
         int floorCount = header % 2 == 0 ? 0 : reader.readSize(Math.min(MAX_ACTORS, reader.remaining() / 2));
         List<Actor> floors = new ArrayList<>(floorCount);
@@ -84,16 +95,16 @@ public final class Encoding {
     }
 
     public static byte[] encodeRow(Row row) {
+        List<Leaf> leaves = row.leaves();
         int version = ROW_VERSION;
-        int payloads = 0;
-        for (Leaf leaf : row.leaves()) {
-            version = Math.max(version, versionOf(leaf));
-            payloads += leaf.payload().length() + leaf.path().length() + 40;
+        for (int index = 0; index < leaves.size(); index++) {
+            version = Math.max(version, versionOf(leaves.get(index)));
         }
-        ByteWriter writer = new ByteWriter(payloads + 16);
+        ByteWriter writer = new ByteWriter(expectedBytes(row, version));
         writer.writeByte(version);
-        writer.writeVarint(row.leaves().size());
-        for (Leaf leaf : row.leaves()) {
+        writer.writeVarint(leaves.size());
+        for (int index = 0; index < leaves.size(); index++) {
+            Leaf leaf = leaves.get(index);
             writeDot(writer, leaf.dot());
             writer.writeBytes(leaf.path());
             writer.writeLong(leaf.time().packed());
@@ -108,6 +119,29 @@ public final class Encoding {
         writeDotSet(writer, row.context());
         writer.writeChecksum();
         return writer.toByteArray();
+    }
+
+    /** Exact for a row without a residual context, whose values are then copied once. */
+    private static int expectedBytes(Row row, int version) {
+        List<Leaf> leaves = row.leaves();
+        int bytes = 1 + varintBytes(leaves.size()) + (row.context().isEmpty() ? 1 : CONTEXT_BYTES) + Integer.BYTES;
+        for (int index = 0; index < leaves.size(); index++) {
+            Leaf leaf = leaves.get(index);
+            Renewal renewal = leaf.renewal();
+            bytes += bytesOf(leaf.dot()) + bytesOf(leaf.path()) + Long.BYTES + bytesOf(leaf.payload());
+            bytes += version >= EXPIRING_ROW_VERSION ? varintBytes(leaf.expiresMillis()) : 0;
+            bytes += version == RENEWED_ROW_VERSION ? 1 : 0;
+            bytes += renewal == null ? 0 : bytesOf(renewal.dot()) + Long.BYTES;
+        }
+        return bytes;
+    }
+
+    private static int bytesOf(Dot dot) {
+        return varintBytes(dot.actor().node()) + varintBytes(dot.actor().boot()) + varintBytes(dot.counter());
+    }
+
+    private static int bytesOf(Bytes bytes) {
+        return varintBytes(bytes.length()) + bytes.length();
     }
 
     private static int versionOf(Leaf leaf) {
@@ -137,7 +171,7 @@ public final class Encoding {
             throw new MalformedException("a row of unknown version " + version);
         }
         int count = reader.readSize(reader.remaining() / 13);
-        List<Leaf> leaves = new ArrayList<>(count);
+        Leaf[] leaves = new Leaf[count];
         for (int index = 0; index < count; index++) {
             Dot dot = readDot(reader);
             Bytes path = reader.readBytes();
@@ -145,21 +179,25 @@ public final class Encoding {
             Bytes payload = reader.readBytes();
             long expiresMillis = version >= EXPIRING_ROW_VERSION ? reader.readVarint() : 0;
             Renewal renewal = version == RENEWED_ROW_VERSION ? readRenewal(reader) : null;
-            leaves.add(new Leaf(dot, path, time, payload, expiresMillis, renewal));
+            leaves[index] = new Leaf(dot, path, time, payload, expiresMillis, renewal);
         }
         DotSet context = readDotSet(reader);
         reader.expectEnd();
         try {
-            return new Row(leaves, context);
+            return new Row(List.of(leaves), context);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
     }
 
     public static void writeDot(ByteWriter writer, Dot dot) {
-        writer.writeVarint(dot.actor().node());
-        writer.writeVarint(dot.actor().boot());
+        writeActor(writer, dot.actor());
         writer.writeVarint(dot.counter());
+    }
+
+    private static void writeActor(ByteWriter writer, Actor actor) {
+        writer.writeVarint(actor.node());
+        writer.writeVarint(actor.boot());
     }
 
     public static Dot readDot(ByteReader reader) throws MalformedException {

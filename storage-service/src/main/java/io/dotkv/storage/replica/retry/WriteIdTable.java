@@ -38,6 +38,7 @@ public final class WriteIdTable {
     public static final int GENERATION_MINUTES = 20;
 
     private static final long GENERATION_NANOS = TimeUnit.MINUTES.toNanos(GENERATION_MINUTES);
+    private static final int FIRST_GENERATION = 1;
     private static final int MOST_DUPLICATES = 10_000;
     private static final int MOST_RUNS = 200;
 
@@ -63,7 +64,7 @@ public final class WriteIdTable {
         this.keys = keys;
         this.engine = engine;
         byte[] known = engine.get(keys.generation());
-        this.generation = known == null ? 1 : EngineKeys.generationOf(known);
+        this.generation = known == null ? FIRST_GENERATION : EngineKeys.generationOf(known);
         this.epoch = known == null ? 1 : EngineKeys.epochOf(known);
         try (Cursor cursor = engine.scan(keys.duplicates(0), keys.duplicatesEnd())) {
             while (cursor.next() && duplicates.size() < MOST_DUPLICATES) {
@@ -99,7 +100,8 @@ public final class WriteIdTable {
         WriteRecord record = staged.get(name);
         if (record == null && !Objects.equals(name, absent)) {
             record = stored(keys.write(generation, name));
-            record = record == null ? stored(keys.write(generation - 1, name)) : record;
+            record =
+                    record == null && generation > FIRST_GENERATION ? stored(keys.write(generation - 1, name)) : record;
             absent = record == null ? name : absent;
         }
         return record == null ? WriteRecord.NONE : record;
@@ -116,11 +118,14 @@ public final class WriteIdTable {
 
     /** The events that an earlier try of a write got, all of them in this clock; none when no such try is known. */
     public List<Dot> known(WriteId name, DotSet clock) {
-        return find(name).tries().stream()
-                .map(WriteRecord.Try::dots)
-                .filter(dots -> dots.stream().allMatch(clock::contains))
-                .findFirst()
-                .orElse(List.of());
+        List<WriteRecord.Try> tries = find(name).tries();
+        return tries.isEmpty()
+                ? List.of()
+                : tries.stream()
+                        .map(WriteRecord.Try::dots)
+                        .filter(dots -> dots.stream().allMatch(clock::contains))
+                        .findFirst()
+                        .orElse(List.of());
     }
 
     private @Nullable WriteRecord stored(byte[] place) {
@@ -172,12 +177,16 @@ public final class WriteIdTable {
      */
     private static DotSet atMost(DotSet past) {
         int numbers = 0;
-        List<long[]> runs = new ArrayList<>();
-        for (Actor actor : past.actors()) {
-            numbers += past.runsOf(actor).length;
-            runs.add(new long[] {1, past.highest(actor)});
+        for (int index = 0; index < past.actorCount(); index++) {
+            numbers += past.boundCount(index);
         }
-        return numbers <= MOST_RUNS ? past : DotSet.ofRuns(past.floors(), past.actors(), runs);
+        if (numbers <= MOST_RUNS) {
+            return past;
+        }
+        List<long[]> runs = past.actors().stream()
+                .map(actor -> new long[] {1, past.highest(actor)})
+                .toList();
+        return DotSet.ofRuns(past.floors(), past.actors(), runs);
     }
 
     /** The own additions of a write that may be given back. */
@@ -210,7 +219,10 @@ public final class WriteIdTable {
 
     /** The row of a key changes. */
     public void unsettle(Key key) {
-        ofKey.getOrDefault(key, Set.of()).forEach(name -> unsettled.put(name, key));
+        Set<WriteId> names = ofKey.get(key);
+        if (names != null) {
+            names.forEach(name -> unsettled.put(name, key));
+        }
     }
 
     public boolean isEmpty() {

@@ -68,7 +68,12 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
     }
 
     boolean has(Dot dot) {
-        return tries.stream().anyMatch(each -> each.has(dot));
+        for (Try each : tries) {
+            if (each.has(dot)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean hasAll(List<Dot> dots) {
@@ -96,19 +101,14 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
 
     /** With what the try of an actor may have replaced. What was known of that before is true as well. */
     WriteRecord withPast(Actor actor, DotSet past) {
-        return new WriteRecord(
-                key,
-                tries.stream()
-                        .map(each -> !each.actor.equals(actor)
-                                ? each
-                                : new Try(
-                                        actor,
-                                        each.first,
-                                        each.last,
-                                        each.past.isEmpty() ? past : each.past.intersect(past)))
-                        .toList(),
-                additions,
-                epoch);
+        Try[] known = new Try[tries.size()];
+        for (int index = 0; index < known.length; index++) {
+            Try each = tries.get(index);
+            known[index] = each.actor.equals(actor)
+                    ? new Try(actor, each.first, each.last, each.past.isEmpty() ? past : each.past.intersect(past))
+                    : each;
+        }
+        return new WriteRecord(key, List.of(known), additions, epoch);
     }
 
     public WriteRecord withAdditions(List<Addition> newAdditions, int newEpoch) {
@@ -120,7 +120,7 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
     }
 
     byte[] encode() {
-        ByteWriter writer = new ByteWriter(64);
+        ByteWriter writer = new ByteWriter(key.length() + 40);
         writer.writeVarint(LAYOUT);
         writer.writeBytes(key);
         writer.writeVarint(tries.size());

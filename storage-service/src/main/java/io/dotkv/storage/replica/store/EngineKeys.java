@@ -201,10 +201,7 @@ public final class EngineKeys extends RebuildKeys {
     }
 
     private byte[] named(byte kind, int generation, WriteId name) {
-        return place(kind, 4 + WriteId.BYTES)
-                .putInt(generation)
-                .put(name.encode())
-                .array();
+        return name.encodeTo(place(kind, 4 + WriteId.BYTES).putInt(generation)).array();
     }
 
     /** The generation of a write with several tries. */

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  */
 public final class RenewingPeers {
     private final Set<Integer> nodes = new TreeSet<>();
-    private boolean isChanged;
+    private volatile boolean isChanged;
 
     /** What the engine has. */
     public RenewingPeers(View view, EngineKeys keys) {
@@ -37,16 +37,20 @@ public final class RenewingPeers {
         return nodes.containsAll(peers);
     }
 
-    public synchronized boolean isChanged() {
+    public boolean isChanged() {
         return isChanged;
     }
 
-    public synchronized void addTo(Engine.Batch batch, EngineKeys keys) {
+    public void addTo(Engine.Batch batch, EngineKeys keys) {
         if (isChanged) {
-            ByteBuffer numbers = ByteBuffer.allocate(Integer.BYTES * nodes.size());
-            nodes.forEach(numbers::putInt);
-            batch.put(keys.renewing(), numbers.array());
-            isChanged = false;
+            batch.put(keys.renewing(), takeEncoded());
         }
+    }
+
+    private synchronized byte[] takeEncoded() {
+        ByteBuffer numbers = ByteBuffer.allocate(Integer.BYTES * nodes.size());
+        nodes.forEach(numbers::putInt);
+        isChanged = false;
+        return numbers.array();
     }
 }

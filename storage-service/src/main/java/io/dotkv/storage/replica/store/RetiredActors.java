@@ -157,7 +157,8 @@ public final class RetiredActors {
     }
 
     public void addTo(Engine.Batch batch, EngineKeys keys) {
-        for (int node : changed) {
+        while (!changed.isEmpty()) {
+            int node = changed.removeFirst();
             Promised now = promised.get(node);
             if (now == null) {
                 batch.delete(keys.retired(node));
@@ -165,7 +166,6 @@ public final class RetiredActors {
                 batch.put(keys.retired(node), encode(now));
             }
         }
-        changed.clear();
     }
 
     private byte[] encode(Promised promise) {

@@ -71,7 +71,9 @@ final class RecentWrites {
             return false;
         }
         int hash = hash(key);
-        for (int event = 0; event < size && uncovered > 0; event++) {
+        // Newest first: those are the ones that the sender had not seen.
+        for (int age = 1; age <= size && uncovered > 0; age++) {
+            int event = Math.floorMod(next - age, EVENTS);
             if (!context.contains(dotOf(event))) {
                 if (hashes[event] == hash) {
                     return false;

@@ -2,6 +2,7 @@ package io.dotkv.storage.replica.write;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -11,8 +12,8 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,21 +25,20 @@ import org.jspecify.annotations.Nullable;
 public final class Staging {
     private final RecentWrites memory;
     private final SiblingCount siblings;
-    private final Map<Key, Change> changes = new LinkedHashMap<>();
     private final List<Event> events = new ArrayList<>();
     private final List<Event> named = new ArrayList<>();
     private final List<Key> restated = new ArrayList<>();
     private final ChangedKeys changedKeys = new ChangedKeys();
+
+    /** Each batch has a map of its own, since readers may still look into that of the last. */
+    private Map<Key, RowChange> changes = Map.of();
+
+    private boolean hasGroups;
+    private boolean hasResiduals;
     private long newBytes;
 
     /** An event, the key it was for, and the name by which it was asked for. */
     private record Event(Dot dot, Key key, @Nullable WriteId name) {}
-
-    /**
-     * A row in the engine, null when it was not read, whether it is marked for its residual context, and what it will
-     * be.
-     */
-    private record Change(@Nullable Row before, boolean wasMarked, Row after) {}
 
     /**
      * @param memory is told which rows will have a residual context
@@ -56,8 +56,8 @@ public final class Staging {
     /** The row that a key will have, or null when it is not changed. */
     @Nullable
     Row row(Key key) {
-        Change change = changes.get(key);
-        return change == null ? null : change.after;
+        RowChange change = changes.get(key);
+        return change == null ? null : change.after();
     }
 
     boolean changes(Key key) {
@@ -94,14 +94,12 @@ public final class Staging {
 
     /** Changes a row that is at present so, in the engine or here. */
     public void change(Key key, Row present, Row after) {
-        Change earlier = changes.get(key);
+        RowChange earlier = changes.get(key);
         if (earlier != null || !after.equals(present)) {
             boolean hadResidual = !present.context().isEmpty();
             put(
                     key,
-                    earlier != null
-                            ? new Change(earlier.before, earlier.wasMarked, after)
-                            : new Change(present, hadResidual, after),
+                    earlier != null ? earlier.to(after) : new RowChange(present, hadResidual, after),
                     hadResidual,
                     valuesOf(present));
         }
@@ -109,22 +107,27 @@ public final class Staging {
 
     /** Replaces a row that is not changed yet, was not read, and has no residual context. */
     void overwrite(Key key, Row after) {
-        put(key, new Change(null, false, after), false, 0);
+        put(key, new RowChange(null, false, after), false, 0);
     }
 
     /** Replaces a row that is not changed yet and cannot be read, but may be marked for a residual context. */
     void replaceDamaged(Key key, boolean isMarked, Row after) {
-        put(key, new Change(null, isMarked, after), isMarked, 0);
+        put(key, new RowChange(null, isMarked, after), isMarked, 0);
     }
 
-    private void put(Key key, Change change, boolean had, int valuesBefore) {
-        changes.put(key, change);
-        newBytes += Leaf.sizeBytes(change.after.leaves())
-                + (change.before == null ? 0 : Leaf.sizeBytes(change.before.leaves()));
-        if (!key.isReserved()) {
-            siblings.changed(valuesBefore, valuesOf(change.after));
+    private void put(Key key, RowChange change, boolean had, int valuesBefore) {
+        if (changes.isEmpty()) {
+            changes = LinkedHashMap.newLinkedHashMap(2);
         }
-        boolean has = !change.after.context().isEmpty();
+        changes.put(key, change);
+        hasGroups |= KeySpace.isGroup(key);
+        newBytes += Leaf.sizeBytes(change.after().leaves())
+                + (change.before() == null ? 0 : Leaf.sizeBytes(change.before().leaves()));
+        if (!key.isReserved()) {
+            siblings.changed(valuesBefore, valuesOf(change.after()));
+        }
+        boolean has = !change.after().context().isEmpty();
+        hasResiduals |= has;
         if (has && !had) {
             memory.residualCame(key);
         } else if (had && !has) {
@@ -153,26 +156,27 @@ public final class Staging {
         return values.size();
     }
 
-    /** The rows that change and were read, as the engine has them now. */
-    public Map<Key, Row> rowsBefore() {
-        Map<Key, Row> rows = LinkedHashMap.newLinkedHashMap(changes.size());
-        changes.forEach((key, change) -> {
-            if (change.before != null) {
-                rows.put(key, change.before);
-            }
-        });
-        return rows;
+    /** What becomes of the rows. Not changed any more after {@link #addTo}. */
+    public Map<Key, RowChange> changes() {
+        return changes;
     }
 
-    /** The rows that are overwritten unread, as they will be. */
-    public Map<Key, Row> overwriting() {
-        Map<Key, Row> rows = LinkedHashMap.newLinkedHashMap(changes.size());
-        changes.forEach((key, change) -> {
-            if (change.before == null) {
-                rows.put(key, change.after);
+    /**
+     * Strips the rows by the clock at the end of the batch. A write often overtakes one that its sender had seen, which
+     * then follows in the same batch: the residual context that it left need not be written, marked and swept.
+     */
+    public void strip(DotSet clock) {
+        if (!hasResiduals) {
+            return;
+        }
+        DotSet base = clock.base();
+        changes.replaceAll((key, change) -> {
+            Row stripped = change.after().strip(base);
+            if (stripped.context().isEmpty() && !change.after().context().isEmpty()) {
+                memory.residualWent(key);
             }
+            return change.to(stripped);
         });
-        return rows;
     }
 
     /** An answer holds a row until the batch is written. */
@@ -182,24 +186,25 @@ public final class Staging {
 
     /** Whether a row of strict keys changes. */
     public boolean hasGroups() {
-        for (Key key : changes.keySet()) {
-            if (KeySpace.isGroup(key)) {
-                return true;
-            }
-        }
-        return false;
+        return hasGroups;
     }
 
     public void addTo(Engine.Batch batch, EngineKeys keys, ExpiryIndex expiries) {
-        changes.forEach((key, change) -> {
+        for (Map.Entry<Key, RowChange> entry : changes.entrySet()) {
+            Key key = entry.getKey();
+            RowChange change = entry.getValue();
             changedKeys.add(key);
             addRow(batch, keys, key, change);
-            long before = change.before == null ? 0 : ExpiryIndex.dueMillis(key, change.before);
-            expiries.move(key, before, ExpiryIndex.dueMillis(key, change.after));
-        });
-        restated.forEach(key -> expiries.move(key, 0, ExpiryIndex.RESTATE));
+            long before = change.before() == null ? 0 : ExpiryIndex.dueMillis(key, change.before());
+            expiries.move(key, before, ExpiryIndex.dueMillis(key, change.after()));
+        }
+        for (Key key : restated) {
+            expiries.move(key, 0, ExpiryIndex.RESTATE);
+        }
         expiries.addTo(batch);
-        events.forEach(event -> addRecord(batch, keys, event));
+        for (Event event : events) {
+            addRecord(batch, keys, event);
+        }
         for (Event event : named) {
             batch.delete(keys.log(event.dot));
             addRecord(batch, keys, event);
@@ -211,15 +216,14 @@ public final class Staging {
         if (event.name == null) {
             batch.put(keys.log(event.dot), key);
         } else {
-            byte[] withName = Arrays.copyOf(event.name.encode(), WriteId.BYTES + key.length);
-            System.arraycopy(key, 0, withName, WriteId.BYTES, key.length);
-            batch.put(keys.namedLog(event.dot), withName);
+            ByteBuffer withName = event.name.encodeTo(ByteBuffer.allocate(WriteId.BYTES + key.length));
+            batch.put(keys.namedLog(event.dot), withName.put(key).array());
         }
     }
 
-    private static void addRow(Engine.Batch batch, EngineKeys keys, Key key, Change change) {
-        Row before = change.before;
-        Row after = change.after;
+    private static void addRow(Engine.Batch batch, EngineKeys keys, Key key, RowChange change) {
+        Row before = change.before();
+        Row after = change.after();
         if (!after.isEmpty()) {
             batch.put(keys.row(key), Encoding.encodeRow(after));
         } else if (before == null || !before.isEmpty()) {
@@ -228,15 +232,17 @@ public final class Staging {
         if (before != null && after.leaves().isEmpty()) {
             batch.frees(Leaf.sizeBytes(before.leaves()));
         }
-        if (!after.context().isEmpty() && !change.wasMarked) {
+        if (!after.context().isEmpty() && !change.wasMarked()) {
             batch.put(keys.residual(key), new byte[0]);
-        } else if (after.context().isEmpty() && change.wasMarked) {
+        } else if (after.context().isEmpty() && change.wasMarked()) {
             batch.delete(keys.residual(key));
         }
     }
 
     public void clear() {
-        changes.clear();
+        changes = Map.of();
+        hasGroups = false;
+        hasResiduals = false;
         events.clear();
         named.clear();
         restated.clear();
