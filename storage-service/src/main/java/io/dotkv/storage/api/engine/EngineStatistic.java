@@ -13,6 +13,10 @@ import java.util.stream.DoubleStream;
  */
 public record EngineStatistic(
         String name, String unit, String help, boolean isCounter, String label, List<Double> values) {
+    public static final String MEMTABLE_SIZE = "dotkv.engine.memtable.size";
+    public static final String CACHE_SIZE = "dotkv.engine.cache.size";
+    public static final String CACHE_LIMIT = "dotkv.engine.cache.limit";
+
     public static EngineStatistic gauge(String name, String unit, String help, double value) {
         return new EngineStatistic(name, unit, help, false, "", List.of(value));
     }
@@ -24,5 +28,12 @@ public record EngineStatistic(
     public static EngineStatistic gauges(String name, String unit, String help, String label, DoubleStream values) {
         return new EngineStatistic(
                 name, unit, help, false, label, values.boxed().toList());
+    }
+
+    /** The same with more in it, if it has this name. For an engine in front of the one that keeps the figure. */
+    public EngineStatistic plus(String ofName, long more) {
+        return name.equals(ofName)
+                ? new EngineStatistic(name, unit, help, isCounter, label, List.of(values.getFirst() + more))
+                : this;
     }
 }

@@ -59,6 +59,11 @@ public class RebuildKeys {
         return new byte[] {1};
     }
 
+    /** The value under {@link #catchingUp} of a replica whose journal was damaged or missing. */
+    public static byte[] lostJournal() {
+        return new byte[] {3};
+    }
+
     /**
      * Partition and kind of a key as one number. A short key is filled with zeros: a greater key has no smaller one.
      */

@@ -28,5 +28,10 @@ final class DiscardingJournal implements Journal {
     public void release(long position) {}
 
     @Override
+    public long diskBytes() {
+        return 0;
+    }
+
+    @Override
     public void close() {}
 }

@@ -240,6 +240,15 @@ public final class FileJournal implements Journal {
         }
     }
 
+    @Override
+    public synchronized long diskBytes() {
+        try {
+            return files.sizeBytes();
+        } catch (IOException e) {
+            throw new EngineException("cannot measure the journal in " + disk + ": " + e.getMessage(), e);
+        }
+    }
+
     private void checkSound() {
         if (failure != null) {
             throw fail(failure);

@@ -31,6 +31,9 @@ public interface Journal extends AutoCloseable {
     /** Says that no replay will begin before a position, which must have been synced. */
     void release(long position);
 
+    /** The size of its files, with those that wait for reuse. */
+    long diskBytes();
+
     /** Syncs if it can. Does not throw. */
     @Override
     void close();

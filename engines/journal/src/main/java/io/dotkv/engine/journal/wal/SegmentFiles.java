@@ -1,5 +1,6 @@
 package io.dotkv.engine.journal.wal;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.engine.journal.disk.Disk;
 import io.dotkv.engine.journal.disk.DiskFile;
 import io.dotkv.kernel.ports.RandomSource;
@@ -68,6 +69,14 @@ final class SegmentFiles {
             (isKept ? spares : needless).add(used.removeFirst());
         }
         return needless;
+    }
+
+    long sizeBytes() throws IOException {
+        long bytes = 0;
+        for (Open open : Iterables.concat(used, spares)) {
+            bytes += open.file.size();
+        }
+        return bytes;
     }
 
     void close() {

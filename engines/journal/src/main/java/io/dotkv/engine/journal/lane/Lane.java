@@ -1,0 +1,255 @@
+package io.dotkv.engine.journal.lane;
+
+import io.dotkv.engine.journal.table.EncodedBatch;
+import io.dotkv.engine.journal.table.Memtable;
+import io.dotkv.engine.journal.wal.Journal;
+import io.dotkv.storage.api.engine.Engine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The journal and the memtables of the partitions of one shard.
+ *
+ * <p>A table is sealed when it is full, when its part of the journal is twice as long as that, or when it has deleted
+ * much and then rests. Writers hold {@link #lock}, which the shard nearly always finds free. Readers take none.
+ */
+final class Lane {
+    /** Small synced batches take a block of the journal each. */
+    private static final int JOURNAL_BYTES_PER_TABLE_BYTE = 2;
+
+    private static final long REST_NANOS = 2_000_000_000L;
+    private static final int MANY_DELETIONS = 200;
+    private static final long MANY_FREED_BYTES = 256 << 10;
+
+    private final int number;
+    private final int lanes;
+    private final MemtableBudget budget;
+    private final Checkpoints checkpoints;
+    private final Lock lock = new ReentrantLock();
+    private final EncodedBatch encoded = new EncodedBatch();
+    private volatile Journal journal = Journal.discarding(0);
+    private volatile @Nullable LaneTables tables;
+
+    /** What the checkpoint of the sealed table needs. It changes after the tables do. */
+    private volatile @Nullable Sealed sealed;
+
+    private volatile long checkpointedPosition;
+    private long sealedPosition;
+    private long position;
+    private boolean isDurable;
+    private boolean isWatched;
+    private List<Runnable> reclaims = new ArrayList<>();
+
+    private record Sealed(Memtable table, LanePosition end, boolean isStored, List<Runnable> reclaims) {}
+
+    /** Without a journal, and with no position in the engine behind, until it is told of them. */
+    Lane(int number, int lanes, MemtableBudget budget, Checkpoints checkpoints) {
+        this.number = number;
+        this.lanes = lanes;
+        this.budget = budget;
+        this.checkpoints = checkpoints;
+        this.tables = new LaneTables(budget.newTable(0), null);
+    }
+
+    /** The engine behind has its journal up to this position. */
+    void startAt(long stored) {
+        isDurable = true;
+        checkpointedPosition = stored;
+        sealedPosition = stored;
+        position = stored;
+    }
+
+    /** Adds a batch of the journal that ends at a position. Before anything else uses the lane. */
+    void replay(EncodedBatch batch, long end) {
+        if (isFull()) {
+            flush();
+        }
+        tables().open().add(batch);
+        position = end;
+    }
+
+    /** Goes on in this journal, after the replay. */
+    void continueIn(Journal opened) {
+        journal = opened;
+        locked(this::watchDeletions);
+    }
+
+    void write(Engine.Batch batch, boolean sync) {
+        lock.lock();
+        try {
+            checkpoints.checkSound();
+            encoded.encode(batch);
+            append(sync);
+        } finally {
+            encoded.clear();
+            lock.unlock();
+        }
+    }
+
+    private void append(boolean sync) {
+        try {
+            if (isFull()) {
+                checkpoints.stalling(this::checkpoint);
+                sealForLater();
+            }
+            position = journal.append(encoded.content(), sync);
+            tables().open().add(encoded);
+            if (sealed == null && isFull()) {
+                sealForLater();
+            }
+            watchDeletions();
+        } catch (RuntimeException | Error e) {
+            throw checkpoints.failed(e);
+        }
+    }
+
+    void sync() {
+        try {
+            journal.sync();
+        } catch (RuntimeException e) {
+            throw checkpoints.failed(e);
+        }
+    }
+
+    /** Passes the range on when the engine behind has all that was written until now. */
+    void reclaim(byte[] from, byte[] to) {
+        locked(() -> {
+            reclaims.add(() -> checkpoints.reclaim(from, to));
+            watchDeletions();
+        });
+    }
+
+    private boolean isFull() {
+        return tables().open().sizeBytes() >= budget.tableBytes()
+                || position - sealedPosition >= JOURNAL_BYTES_PER_TABLE_BYTE * budget.usualTableBytes();
+    }
+
+    /** The engine behind can give back space only when it knows of the deletions, also if no more writes come. */
+    private void watchDeletions() {
+        Memtable open = tables().open();
+        int deletions = open.deletions();
+        if (!isWatched
+                && (deletions >= MANY_DELETIONS || open.freedBytes() >= MANY_FREED_BYTES || !reclaims.isEmpty())) {
+            isWatched = true;
+            checkpoints.later(() -> sealIfAtRest(open, deletions), REST_NANOS);
+        }
+    }
+
+    private void sealIfAtRest(Memtable watched, int deletions) {
+        locked(() -> {
+            isWatched = false;
+            if (tables != null && checkpoints.isSound()) {
+                if (sealed == null && tables().open().equals(watched) && watched.deletions() == deletions) {
+                    sealForLater();
+                }
+                watchDeletions();
+            }
+        });
+    }
+
+    private void sealForLater() {
+        seal();
+        checkpoints.later(this::checkpoint, 0);
+    }
+
+    /** Under the lock, when no table is sealed. */
+    private void seal() {
+        Memtable full = tables().open();
+        tables = new LaneTables(budget.newTable(full.keys()), full);
+        sealed = new Sealed(full, new LanePosition(number, lanes, position), isDurable, reclaims);
+        sealedPosition = position;
+        reclaims = new ArrayList<>();
+    }
+
+    /** Returns when the table that is sealed now, if any, is in the engine behind. */
+    private void checkpoint() {
+        if (sealed != null) {
+            checkpoints.inTurn(this::writeSealed);
+        }
+    }
+
+    private void writeSealed() {
+        Sealed due = sealed;
+        if (due == null) {
+            return;
+        }
+        if (!due.table.isEmpty()) {
+            // A journal that ends before the stored position counts as damaged.
+            journal.sync();
+            checkpoints.write(due.table, due.isStored ? due.end::addTo : _ -> {});
+        }
+        tables = new LaneTables(tables().open(), null);
+        checkpointedPosition = due.end.position();
+        budget.retire(due.table);
+        sealed = null;
+        journal.release(due.end.position());
+        due.reclaims.forEach(Runnable::run);
+    }
+
+    /** Returns when all that was written before is in the engine behind. Writers wait only if the caller locks. */
+    void flush() {
+        checkpoint();
+        locked(() -> {
+            if (!tables().open().isEmpty() || !reclaims.isEmpty()) {
+                checkpoint();
+                seal();
+            }
+        });
+        checkpoint();
+    }
+
+    /** Keeps writers out. */
+    Lock lock() {
+        return lock;
+    }
+
+    private void locked(Runnable work) {
+        lock.lock();
+        try {
+            work.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    LaneTables tables() {
+        LaneTables present = tables;
+        if (present == null) {
+            throw Checkpoints.closed();
+        }
+        return present;
+    }
+
+    /** The present tables; unpin them. */
+    LaneTables pin() {
+        LaneTables present = tables();
+        while (!present.pin()) {
+            present = tables();
+        }
+        return present;
+    }
+
+    /** How much a start would replay. */
+    long journalBytes() {
+        return isDurable ? Math.max(0, journal.position() - checkpointedPosition) : 0;
+    }
+
+    long diskBytes() {
+        return journal.diskBytes();
+    }
+
+    /** Drops the tables. No checkpoint runs or begins any more. */
+    void close() {
+        locked(() -> {
+            LaneTables last = tables;
+            tables = null;
+            if (last != null) {
+                last.unpin();
+                journal.close();
+            }
+        });
+    }
+}

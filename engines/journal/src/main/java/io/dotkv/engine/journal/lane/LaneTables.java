@@ -1,0 +1,51 @@
+package io.dotkv.engine.journal.lane;
+
+import io.dotkv.engine.journal.table.Memtable;
+import io.dotkv.storage.api.engine.Cursor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memtables of a lane at a moment. All that is older is in the engine behind.
+ *
+ * @param open takes the writes
+ * @param sealed waits for its checkpoint, or is in it
+ */
+record LaneTables(Memtable open, @Nullable Memtable sealed) {
+    /** Pins both or none. It fails when the lane has other tables by now. */
+    boolean pin() {
+        if (!open.pin()) {
+            return false;
+        }
+        if (sealed != null && !sealed.pin()) {
+            open.unpin();
+            return false;
+        }
+        return true;
+    }
+
+    void unpin() {
+        open.unpin();
+        if (sealed != null) {
+            sealed.unpin();
+        }
+    }
+
+    /** As {@link Memtable#get}, for a state of the open table. */
+    byte @Nullable [] get(byte[] key, int hash, int state) {
+        byte[] value = open.get(key, hash, state);
+        return sealed != null && Memtable.isUnknown(value) ? sealed.get(key, hash, sealed.limit()) : value;
+    }
+
+    /** As {@link Memtable#over}, for a state of the open table. */
+    Cursor over(Cursor older, byte[] from, byte[] to, int state) {
+        return open.over(sealed == null ? older : sealed.over(older, from, to, sealed.limit()), from, to, state);
+    }
+
+    long bytesWithin(byte[] from, byte[] to) {
+        return open.bytesWithin(from, to) + (sealed == null ? 0 : sealed.bytesWithin(from, to));
+    }
+
+    long sizeBytes() {
+        return open.sizeBytes() + (sealed == null ? 0 : sealed.sizeBytes());
+    }
+}

@@ -1,0 +1,142 @@
+package io.dotkv.engine.journal.lane;
+
+import static io.dotkv.engine.journal.lane.LaneRig.all;
+import static io.dotkv.engine.journal.lane.LaneRig.key;
+import static io.dotkv.engine.journal.lane.LaneRig.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.engine.journal.disk.Disk;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.RebuildKeys;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Four replicas in two lanes, with ten rows each that only the journals have, when the process is killed. */
+class LaneRecoveryTest {
+    private static final long MEMORY = 8 << 20;
+
+    @AutoClose
+    private final LaneRig rig = killed();
+
+    private static LaneRig killed() {
+        LaneRig rig = new LaneRig(new SeededRandom(1));
+        Engine engine = rig.open(2, MEMORY);
+        write(
+                engine,
+                true,
+                batch -> partitions().forEach(each -> batch.put(keys(each).replica(), new byte[1])));
+        for (int number = 0; number < 40; number++) {
+            byte[] row = key(number % 4, 1, number / 4);
+            write(engine, true, batch -> batch.put(row, new byte[100]));
+        }
+        rig.kill();
+        return rig;
+    }
+
+    private static IntStream partitions() {
+        return IntStream.range(0, 4);
+    }
+
+    private static RebuildKeys keys(int partition) {
+        return new RebuildKeys(new PartitionId(partition));
+    }
+
+    private static List<Integer> withoutVote(Engine engine) {
+        return partitions()
+                .filter(each -> engine.get(keys(each).catchingUp()) != null)
+                .boxed()
+                .toList();
+    }
+
+    private static List<Integer> rows(Engine engine) {
+        return partitions()
+                .mapToObj(
+                        each -> LaneRig.walk(engine, key(each, 1), key(each, 2)).size())
+                .toList();
+    }
+
+    /** In the ninth batch of lane 1: the first block has the empty one with which a journal begins. */
+    private static void damage(LaneRig rig) {
+        String segment = rig.disk.paths().stream()
+                .filter(path -> path.startsWith("journal/1/") && rig.disk.sizeOf(path) > 20 * Disk.BLOCK_BYTES)
+                .findFirst()
+                .orElseThrow();
+        rig.disk.flip(segment, 9 * Disk.BLOCK_BYTES + 60);
+    }
+
+    @Test
+    void theJournalsAreReplayed() {
+        assertThat(rows(rig.stored)).containsOnly(0);
+        Engine engine = rig.open(2, MEMORY);
+        assertThat(rows(engine)).containsOnly(10);
+        assertThat(withoutVote(engine)).isEmpty();
+    }
+
+    @Test
+    void damageInAJournalTakesTheVotesOfItsLaneAlsoWhenAStartIsKilled() {
+        boolean isKilled = true;
+        for (int operations = 0; isKilled; operations++) {
+            try (LaneRig damaged = killed()) {
+                damage(damaged);
+                damaged.disk.crashAfter(operations);
+                try {
+                    damaged.open(2, MEMORY);
+                    isKilled = false;
+                } catch (EngineException crash) {
+                    assertThat(damaged.disk.isCrashed()).isTrue();
+                }
+                damaged.kill();
+                damaged.disk.powerLoss();
+
+                Engine engine = damaged.open(2, MEMORY);
+                assertThat(rows(engine)).containsExactly(10, 4, 10, 4);
+                assertThat(withoutVote(engine)).containsExactly(1, 3);
+            }
+        }
+    }
+
+    @Test
+    void aMissingJournalTakesTheVotesOfItsLaneOnce() throws IOException {
+        Disk folder = rig.disk.folder("journal").folder("0");
+        for (String name : folder.list()) {
+            folder.delete(name);
+        }
+
+        Engine engine = rig.open(2, MEMORY);
+        assertThat(rows(engine)).containsExactly(0, 10, 0, 10);
+        assertThat(withoutVote(engine)).containsExactly(0, 2);
+
+        write(engine, true, batch -> batch.delete(keys(0).catchingUp()));
+        rig.kill();
+        assertThat(withoutVote(rig.open(2, MEMORY))).containsExactly(2);
+    }
+
+    @Test
+    void journalsAreNotReplayedOverDataThatIsGone() {
+        write(rig.stored, true, batch -> batch.deleteRange(new byte[0], RebuildKeys.endOfStorage()));
+        assertThat(all(rig.open(2, MEMORY))).isEmpty();
+    }
+
+    @Test
+    void aPartitionThatWasLeftOutGetsNothingOfTheJournalUntilItHasANewReplica() {
+        write(rig.stored, true, batch -> {
+            batch.deleteRange(keys(1).start(), keys(1).end());
+            batch.put(keys(1).catchingUp(), RebuildKeys.leftOut());
+        });
+        assertThat(rows(rig.open(2, MEMORY))).containsExactly(10, 0, 10, 10);
+        rig.kill();
+
+        Engine engine = rig.open(2, MEMORY);
+        assertThat(rows(engine)).containsExactly(10, 0, 10, 10);
+        write(engine, true, batch -> batch.put(keys(1).replica(), new byte[2]));
+        write(engine, true, batch -> batch.put(key(1, 1, 99), new byte[1]));
+        rig.kill();
+        assertThat(rows(rig.open(2, MEMORY))).containsExactly(10, 1, 10, 10);
+    }
+}
