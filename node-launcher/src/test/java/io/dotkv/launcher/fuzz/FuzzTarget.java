@@ -28,6 +28,7 @@ enum FuzzTarget {
     TOKENS(ClientInputs::token, TokenCodec.RefusedException.class, MalformedException.class),
     CLIENT_REQUESTS(new MessageDecoders("replication"), FailureException.class),
     STORAGE_MESSAGES(new MessageDecoders("storage"), MalformedException.class),
+    PACKED_CALLS(PackedInputs::decode, MalformedException.class),
     CLUSTER_MESSAGES(new MessageDecoders("cluster", "gossip"), IllegalArgumentException.class),
     CREDENTIALS(CredentialInputs::decode, DeniedException.class, IOException.class),
     BACKUP(BackupInputs::decode, IOException.class),

@@ -30,8 +30,18 @@ public final class Requests {
      */
     public record Assume(Assignment assignment) implements StorageCall<AssignmentAck> {}
 
-    /** Reads the row of a key as this replica exports it; a row without leaves when nothing is there. */
-    public record Read(long placement, Key key, long deadlineNanos) implements StorageCall.Timed<Row> {}
+    /**
+     * Reads the row of a key as this replica exports it; a row without leaves when nothing is there.
+     *
+     * @param held a row of the key that the caller has. It does not change the answer, but its payloads need not be
+     *     sent
+     */
+    public record Read(long placement, Key key, long deadlineNanos, Row held) implements StorageCall.Timed<Row> {
+        /** A read by a caller that holds nothing. */
+        public Read(long placement, Key key, long deadlineNanos) {
+            this(placement, key, deadlineNanos, Row.EMPTY);
+        }
+    }
 
     /**
      * Changes a key.

@@ -29,6 +29,7 @@ import io.dotkv.storage.grpc.exchange.ExchangeLink;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.grpc.exchange.PendingCall;
+import io.dotkv.storage.grpc.exchange.SingleCall;
 import io.dotkv.wire.Rpc;
 import io.dotkv.wire.TraceHeaders;
 import io.dotkv.wire.UnaryReply;
@@ -144,7 +145,7 @@ public final class RemoteStorage implements Storage {
         };
     }
 
-    private <T> CompletionStage<Outcome<T>> streamed(PendingCall.Single<?, T> call) {
+    private <T> CompletionStage<Outcome<T>> streamed(SingleCall<T> call) {
         link.send(call);
         return call.answer();
     }

@@ -175,7 +175,8 @@ class ExchangeBoundsTest {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(ExchangeRequest request) {
-                    callsPerMessage.add(request.getCallsCount());
+                    callsPerMessage.add(
+                            request.getCallsCount() + Messages.packedIn(request).size());
                     inner.onNext(request);
                 }
 

@@ -14,6 +14,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirement;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.VersionVector;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.types.DataType;
@@ -21,6 +22,7 @@ import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
+import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Mutation;
@@ -31,6 +33,8 @@ import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.ScanRange;
+import io.dotkv.storage.grpc.packed.PackedFrame;
+import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +61,14 @@ public final class Messages {
 
     public static Requests.Mutate mutate(String value, String requestId, long deadlineNanos) {
         return new Requests.Mutate(7, KEY, Optional.of(Bytes.utf8(value)), Optional.empty(), requestId, deadlineNanos);
+    }
+
+    static List<PackedRecord> packedIn(ExchangeRequest request) {
+        try {
+            return PackedFrame.decode(request.getPacked());
+        } catch (MalformedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     static Delta put(long counter) {

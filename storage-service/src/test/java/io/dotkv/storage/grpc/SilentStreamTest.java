@@ -75,7 +75,7 @@ class SilentStreamTest {
             responses.onNext(ExchangeResponse.newBuilder()
                     .addReplies(Reply.newBuilder()
                             .setId(call.getId())
-                            .setDurable(Applied.newBuilder().setPlacement(7)))
+                            .setDurable(Applied.newBuilder().setPlacement(7).setFence(3)))
                     .build());
         }
 

@@ -312,7 +312,7 @@ public final class StorageRequestCodec {
         return AlgebraCodec.decode(bytes);
     }
 
-    static String requestId(String id, ByteString bytes) throws MalformedException {
+    public static String requestId(String id, ByteString bytes) throws MalformedException {
         if (bytes.size() > MAX_REQUEST_ID_BYTES) {
             throw new MalformedException(
                     "a request id has at most " + MAX_REQUEST_ID_BYTES + " bytes, not " + bytes.size());

@@ -1,27 +1,19 @@
 package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.trace.Span;
-import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
-import io.dotkv.proto.storage.v1.Reply;
-import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.grpc.codec.PaxosCodec;
-import io.dotkv.storage.grpc.codec.StorageRequestCodec;
-import io.dotkv.storage.grpc.codec.TimeLimits;
+import io.dotkv.storage.grpc.packed.PackedFrame;
+import io.dotkv.storage.grpc.packed.PackedRecord;
 import io.dotkv.wire.SerialTask;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.Locale;
-import java.util.Map;
+import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,31 +28,20 @@ import org.jspecify.annotations.Nullable;
  * client that does not take its answers is not listened to either.
  */
 public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
-    /**
-     * More calls than a client of ours puts into a message, and few enough that a message cannot break the bounds by
-     * much.
-     */
-    private static final int MAX_CALLS_PER_MESSAGE = 4096;
+    private static final ExchangeResponse GREETING =
+            ExchangeResponse.newBuilder().setTakesPacked(true).build();
 
-    /**
-     * A mutation that came later is not begun: who sent it may have given it up since, and said so in what is not read
-     * yet.
-     */
-    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private final Storage storage;
+    private final CallDispatcher dispatcher;
     private final ExchangePorts ports;
     private final ExchangeSettings settings;
-    private final TimeLimits limits;
     private final ServerCallStreamObserver<ExchangeResponse> responses;
     private final SerialTask drain;
-    private final Queue<Reply> unsent = new ConcurrentLinkedQueue<>();
+    private final Queue<QueuedReply> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unsentReplies = new AtomicInteger();
     private final AtomicInteger callsInWork = new AtomicInteger();
     /** Of calls in work and of answers not yet sent. */
     private final AtomicLong bytes = new AtomicLong();
 
-    private final Map<Long, ExchangeReply.OfMutation> mutations = new ConcurrentHashMap<>();
     private final TransitTime transit = new TransitTime();
     private final AtomicLong echo = new AtomicLong();
     private final AtomicBoolean paused = new AtomicBoolean();
@@ -73,21 +54,21 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
             ExchangePorts ports,
             ExchangeSettings settings,
             ServerCallStreamObserver<ExchangeResponse> responses) {
-        this.storage = storage;
         this.ports = ports;
         this.settings = settings;
         this.responses = responses;
-        limits = settings.timeouts().limits();
+        dispatcher = new CallDispatcher(
+                this, storage, ports.tracer(), settings.timeouts().limits());
         drain = new SerialTask(ports.sender(), this::sendWhatWaits);
     }
 
-    /** Greets the client, who knows by it that the stream stands, and takes the first message. */
+    /** Greets the client, who knows by it that the stream stands and may pack calls, and takes the first message. */
     public void open() {
         responses.setOnReadyThreshold(settings.batches().sendAheadBytes());
         responses.disableAutoRequest();
         responses.setOnReadyHandler(drain::wake);
         responses.setOnCancelHandler(this::forget);
-        responses.onNext(ExchangeResponse.getDefaultInstance());
+        responses.onNext(GREETING);
         responses.request(1);
     }
 
@@ -96,19 +77,22 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
         if (over || failure != null) {
             return;
         }
-        if (request.getCallsCount() > MAX_CALLS_PER_MESSAGE) {
-            fail("a message has at most " + MAX_CALLS_PER_MESSAGE + " calls, not " + request.getCallsCount());
+        List<PackedRecord> packed;
+        try {
+            packed = request.hasPacked() ? PackedFrame.decode(request.getPacked()) : List.of();
+            admit(packed, request.getCallsList());
+        } catch (MalformedException e) {
+            fail(String.valueOf(e.getMessage()));
             return;
         }
         long now = ports.clock().monotonicNanos();
         long lateNanos = transit.lateNanos(request.getSentMicros(), now);
-        request.getGivenUpList().forEach(this::giveUp);
+        request.getGivenUpList().forEach(dispatcher::giveUp);
+        for (PackedRecord call : packed) {
+            dispatcher.begin(call, now - lateNanos);
+        }
         for (Call call : request.getCallsList()) {
-            if (call.getId() == 0) {
-                fail("a call needs an id to be answered by, a positive number");
-                return;
-            }
-            begin(call, now - lateNanos, lateNanos);
+            dispatcher.begin(call, now - lateNanos, lateNanos);
         }
         if (request.getProbe() != 0) {
             echo.set(request.getProbe());
@@ -117,82 +101,44 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
         takeNextOrPause();
     }
 
-    private void giveUp(long id) {
-        ExchangeReply.OfMutation mutation = mutations.get(id);
-        if (mutation != null) {
-            mutation.giveUp();
+    /** Counts the calls of one message as in work. */
+    private void admit(List<PackedRecord> packed, List<Call> calls) throws MalformedException {
+        int count = packed.size() + calls.size();
+        if (count > PackedFrame.MAX_RECORDS) {
+            throw new MalformedException("a message has at most " + PackedFrame.MAX_RECORDS + " calls, not " + count);
         }
-    }
-
-    /** The mutation has ended. */
-    void ended(long id) {
-        mutations.remove(id);
-    }
-
-    /** @param now when the call would have come in, had it not been late */
-    private void begin(Call call, long now, long lateNanos) {
-        int size = call.getSerializedSize();
-        callsInWork.incrementAndGet();
-        bytes.addAndGet(size);
-        Span span = call.getTraceparent().isEmpty()
-                ? Span.NONE
-                : ports.tracer()
-                        .resume(
-                                "serve " + call.getRequestCase().name().toLowerCase(Locale.ROOT),
-                                new TraceContext(call.getTraceparent(), call.getTracestate()));
-        ExchangeReply answer = new ExchangeReply(this, call.getId(), size, span);
-        try (var _ = span.enter()) {
-            switch (call.getRequestCase()) {
-                case READ ->
-                    storage.call(StorageRequestCodec.decode(
-                                    call.getRead(),
-                                    limits.deadline(call.getRead().getTimeoutMicros(), now)))
-                            .whenComplete(answer::ofRead);
-                case APPLY ->
-                    storage.call(StorageRequestCodec.decode(
-                                    call.getApply(),
-                                    limits.deadline(call.getApply().getTimeoutMicros(), now)))
-                            .whenComplete(answer::ofApply);
-                case PAXOS ->
-                    storage.call(new Requests.Paxos(PaxosCodec.decode(
-                                    call.getPaxos(),
-                                    limits.deadline(call.getPaxos().getTimeoutMicros(), now))))
-                            .whenComplete(answer::ofPaxos);
-                case MUTATE -> {
-                    Requests.Mutate mutation = StorageRequestCodec.decode(
-                            call.getMutate(), limits.deadline(call.getMutate().getTimeoutMicros(), now));
-                    ExchangeReply.OfMutation listener = answer.ofMutation(mutation);
-                    if (lateNanos > LATE_NANOS) {
-                        answer.late(lateNanos);
-                    } else {
-                        mutations.put(call.getId(), listener);
-                        storage.mutate(mutation, listener);
-                    }
-                }
-                case REQUEST_NOT_SET -> throw new MalformedException("a call is a read, a mutation or an apply");
+        long size = 0;
+        for (PackedRecord call : packed) {
+            size += call.sizeBytes();
+        }
+        for (Call call : calls) {
+            if (call.getId() == 0) {
+                throw new MalformedException("a call needs an id to be answered by, a positive number");
             }
-        } catch (MalformedException e) {
-            answer.malformed(e);
-        } catch (RuntimeException e) {
-            answer.failed(e);
+            size += call.getSerializedSize();
         }
+        callsInWork.addAndGet(count);
+        bytes.addAndGet(size);
     }
 
     /** Takes an answer after which more will come for the same call. */
-    void reply(Reply reply) {
+    void reply(QueuedReply reply) {
+        enqueue(reply, 0);
+    }
+
+    private void enqueue(QueuedReply reply, int freedBytes) {
         if (over) {
             return;
         }
         unsentReplies.incrementAndGet();
-        bytes.addAndGet(reply.getSerializedSize());
+        bytes.addAndGet(reply.sizeBytes() - freedBytes);
         unsent.add(reply);
         drain.wake();
     }
 
     /** Takes the last answer of a call of this size. */
-    void lastReply(Reply reply, int sizeOfCall) {
-        reply(reply);
-        bytes.addAndGet(-sizeOfCall);
+    void lastReply(QueuedReply reply, int sizeOfCall) {
+        enqueue(reply, sizeOfCall);
         callsInWork.decrementAndGet();
         takeNextIfPaused();
         if (halfClosed) {
@@ -244,22 +190,24 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
     }
 
     private ExchangeResponse nextBatch() {
-        ExchangeResponse.Builder batch = ExchangeResponse.newBuilder();
+        QueuedReply.Batch batch = new QueuedReply.Batch();
+        int count = 0;
         int size = 0;
-        Reply reply = unsent.peek();
-        while (reply != null && batch.getRepliesCount() < settings.batches().calls()) {
-            if (size > 0
-                    && size + reply.getSerializedSize() > settings.batches().bytes()) {
+        for (QueuedReply reply = unsent.peek();
+                reply != null && count < settings.batches().calls();
+                reply = unsent.peek()) {
+            int more = reply.sizeBytes();
+            if (count > 0 && size + more > settings.batches().bytes()) {
                 break;
             }
-            size += reply.getSerializedSize();
-            batch.addReplies(reply);
+            count++;
+            size += more;
+            batch.add(reply);
             unsent.remove();
-            reply = unsent.peek();
         }
-        unsentReplies.addAndGet(-batch.getRepliesCount());
+        unsentReplies.addAndGet(-count);
         bytes.addAndGet(-size);
-        return batch.setEcho(echo.getAndSet(0)).build();
+        return batch.build(echo.getAndSet(0));
     }
 
     private void endIfDue() {
@@ -285,7 +233,7 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
     private void forget() {
         over = true;
         unsent.clear();
-        mutations.values().forEach(ExchangeReply.OfMutation::giveUp);
+        dispatcher.giveUpAll();
     }
 
     @Override

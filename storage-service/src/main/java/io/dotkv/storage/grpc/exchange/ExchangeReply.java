@@ -15,6 +15,8 @@ import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
+import io.dotkv.storage.grpc.packed.HeldValues;
+import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,17 @@ final class ExchangeReply {
         answer(outcome, failure, ExchangeReply::durable);
     }
 
+    void ofPackedRead(HeldValues held, @Nullable Outcome<Row> outcome, @Nullable Throwable failure) {
+        answer(
+                outcome,
+                failure,
+                (reply, row) -> reply.row(row, new QueuedReply.OfRow(PackedCodec.encode(id, row, held))));
+    }
+
+    void ofPackedApply(@Nullable Outcome<Confirmation> outcome, @Nullable Throwable failure) {
+        answer(outcome, failure, ExchangeReply::confirmed);
+    }
+
     void ofPaxos(@Nullable Outcome<PaxosReply> outcome, @Nullable Throwable failure) {
         answer(outcome, failure, ExchangeReply::paxos);
     }
@@ -68,8 +81,9 @@ final class ExchangeReply {
         }
     }
 
-    OfMutation ofMutation(Requests.Mutate request) {
-        return new OfMutation(request);
+    /** @param onEnd runs before the last answer */
+    OfMutation ofMutation(Requests.Mutate request, Runnable onEnd) {
+        return new OfMutation(request, onEnd);
     }
 
     void malformed(MalformedException e) {
@@ -90,8 +104,14 @@ final class ExchangeReply {
     }
 
     private void row(Row row) {
-        Reply reply = reply().setRow(AlgebraCodec.encode(row)).build();
-        int size = reply.getSerializedSize();
+        row(
+                row,
+                new QueuedReply.OfMessage(
+                        reply().setRow(AlgebraCodec.encode(row)).build()));
+    }
+
+    private void row(Row row, QueuedReply reply) {
+        int size = reply.sizeBytes();
         if (size > stream.maxReplyBytes()) {
             refused(new Refusal(
                     Refusal.Reason.TOO_MANY_SIBLINGS,
@@ -109,6 +129,10 @@ final class ExchangeReply {
         last(reply().setDurable(StorageAnswerCodec.encode(confirmation)).build());
     }
 
+    private void confirmed(Confirmation confirmation) {
+        last(new QueuedReply.OfConfirmation(id, confirmation));
+    }
+
     private void refused(Refusal refusal) {
         span.fail(refusal.reason().name());
         last(reply().setRefusal(StorageAnswerCodec.encode(refusal)).build());
@@ -124,6 +148,10 @@ final class ExchangeReply {
     }
 
     private void last(Reply reply) {
+        last(new QueuedReply.OfMessage(reply));
+    }
+
+    private void last(QueuedReply reply) {
         span.end();
         stream.lastReply(reply, sizeOfCall);
     }
@@ -131,11 +159,13 @@ final class ExchangeReply {
     /** The two answers of a mutation. */
     final class OfMutation implements MutationListener {
         private final Requests.Mutate request;
+        private final Runnable onEnd;
         private volatile boolean givenUp;
         private boolean refusedAsReused;
 
-        OfMutation(Requests.Mutate request) {
+        OfMutation(Requests.Mutate request, Runnable onEnd) {
             this.request = request;
+            this.onEnd = onEnd;
         }
 
         /** Nobody waits for it any more. */
@@ -152,15 +182,15 @@ final class ExchangeReply {
         public void assigned(StampedWrite assignment) {
             refusedAsReused = DurableMutation.isOfAnotherValue(assignment, request);
             if (!refusedAsReused) {
-                stream.reply(reply().setAssigned(
+                stream.reply(new QueuedReply.OfMessage(reply().setAssigned(
                                 StorageAnswerCodec.encode(assignment, request.mutation() instanceof Mutation.Typed))
-                        .build());
+                        .build()));
             }
         }
 
         @Override
         public void ended(Outcome<Confirmation> outcome) {
-            stream.ended(id);
+            onEnd.run();
             if (refusedAsReused) {
                 refused(DurableMutation.reusedRequestId(request));
                 return;

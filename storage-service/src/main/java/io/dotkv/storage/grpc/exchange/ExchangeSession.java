@@ -2,18 +2,24 @@ package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.grpc.codec.StorageStatus;
+import io.dotkv.storage.grpc.packed.Confirmations;
+import io.dotkv.storage.grpc.packed.PackedFrame;
+import io.dotkv.storage.grpc.packed.PackedRecord;
 import io.dotkv.wire.SerialTask;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One stream to a storage, seen from the client: opened, established by the server's first message, or broken. Calls of
  * any thread queue up, and one drain at a time puts all that wait into as few messages as possible, as long as the
- * transport takes them.
+ * transport takes them. Reads and applies are packed if the server's first message on this stream allows it.
  */
 public final class ExchangeSession implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
     /** Learns of the two changes in the life of a stream, on a thread of the transport; each happens at most once. */
@@ -48,6 +54,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     private final SilenceDetector silence;
     private final AtomicBoolean broken = new AtomicBoolean();
     private volatile boolean established;
+    private volatile boolean packs;
     private volatile boolean someEndedUnsent;
     private volatile @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
     /** Set when the call has been started: one may not cancel it before. */
@@ -102,7 +109,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                     settings.inFlight().calls() + " calls are already waiting for the storage at " + peer);
             return;
         }
-        call.prepare(nowNanos);
+        call.prepare(nowNanos, packs);
         int bytes = call.size();
         if (bytes > settings.batches().maxItemBytes()) {
             abandon(
@@ -135,12 +142,11 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         boolean goesOn =
                 silence.look(nowNanos, isWaiting() ? 0 : idleProbeNanos) == SilenceDetector.Verdict.ALIVE && wasSilent;
         long dueNanos = nowNanos - settings.timeouts().grace().toNanos();
-        pending.takeIf(call -> call.deadlineNanos() - dueNanos < 0, call -> {
-            call.abandon(Refusal.Reason.EXPIRED, "the storage at " + peer + " did not answer before the deadline");
-            someEndedUnsent = true;
-        });
         pending.forEach(call -> {
-            if (call.turnsGivenUp()) {
+            if (call.deadlineNanos() - dueNanos < 0) {
+                abandon(call, Refusal.Reason.EXPIRED, "the storage at " + peer + " did not answer before the deadline");
+                someEndedUnsent = true;
+            } else if (call.turnsGivenUp()) {
                 givenUp.add(call.id());
             }
         });
@@ -201,11 +207,14 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         try {
             if (someEndedUnsent) {
                 someEndedUnsent = false;
-                unsent.removeIf(call -> !pending.contains(call) && messageOf(call) != null);
+                unsent.removeIf(this::dropIfEnded);
             }
             while (current != null && !broken.get() && current.isReady()) {
                 ExchangeRequest batch = nextBatch();
-                if (batch.getCallsCount() == 0 && batch.getGivenUpCount() == 0 && batch.getProbe() == 0) {
+                if (!batch.hasPacked()
+                        && batch.getCallsCount() == 0
+                        && batch.getGivenUpCount() == 0
+                        && batch.getProbe() == 0) {
                     return;
                 }
                 current.onNext(batch);
@@ -219,21 +228,29 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     private ExchangeRequest nextBatch() {
         ExchangeRequest.Builder batch = ExchangeRequest.newBuilder();
         long madeNanos = clock.monotonicNanos();
+        List<PackedRecord> packed = new ArrayList<>();
         int bytes = 0;
+        long freedBytes = 0;
         PendingCall call = silence.isAlive() ? unsent.peek() : null;
-        while (call != null && batch.getCallsCount() < settings.batches().calls()) {
+        while (call != null
+                && batch.getCallsCount() + packed.size() < settings.batches().calls()) {
             int size = call.size();
             if (bytes > 0 && bytes + size > settings.batches().bytes()) {
                 break;
             }
             unsent.remove();
-            Call message = messageOf(call);
-            if (message != null && pending.contains(call)) {
+            freedBytes += size;
+            call.handOver();
+            if (pending.contains(call)) {
                 bytes += size;
-                batch.addCalls(message);
+                call.moveInto(batch, packed);
                 madeNanos = Math.min(madeNanos, call.preparedNanos());
             }
             call = unsent.peek();
+        }
+        unsentBytes.addAndGet(-freedBytes);
+        if (!packed.isEmpty()) {
+            batch.setPacked(PackedFrame.encode(packed));
         }
         for (Long id = givenUp.poll(); id != null; id = givenUp.poll()) {
             batch.addGivenUp(id);
@@ -243,10 +260,12 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 .build();
     }
 
-    /** Takes the message out of a call that leaves the queue. */
-    private @Nullable Call messageOf(PendingCall call) {
-        unsentBytes.addAndGet(-call.size());
-        return call.handOver();
+    private boolean dropIfEnded(PendingCall call) {
+        boolean ended = !pending.contains(call);
+        if (ended) {
+            unsentBytes.addAndGet(-call.size());
+        }
+        return ended;
     }
 
     @Override
@@ -263,6 +282,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
             drain.wake();
         }
         if (!established) {
+            packs = response.getTakesPacked();
             established = true;
             silence.askForProbe();
             drain.wake();
@@ -274,6 +294,34 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 answered(call, reply);
             }
         }
+        try {
+            if (!response.getConfirmations().isEmpty()) {
+                Confirmations.decode(response.getConfirmations()).forEach(this::confirmed);
+            }
+            if (response.hasPacked()) {
+                PackedFrame.decode(response.getPacked()).forEach(this::answered);
+            }
+        } catch (MalformedException e) {
+            // Which calls it answers cannot be told.
+            abort("a message of the storage at " + peer + " is malformed: " + e.getMessage());
+        }
+    }
+
+    private void confirmed(Confirmations.Range range) {
+        Outcome<Confirmation> done = Outcome.done(range.confirmation());
+        for (int index = 0; index < range.count(); index++) {
+            PendingCall call = pending.take(range.firstId() + index);
+            if (call != null) {
+                call.confirmed(done);
+            }
+        }
+    }
+
+    private void answered(PackedRecord row) {
+        PendingCall call = pending.take(row.id());
+        if (call != null) {
+            call.answered(row);
+        }
     }
 
     private void answered(PendingCall call, Reply reply) {
@@ -281,7 +329,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
             call.answered(reply);
         } catch (MalformedException e) {
             if (!reply.hasAssigned() || pending.take(call)) {
-                call.unknown("the answer is malformed: " + e.getMessage());
+                call.malformed(e.getMessage());
             }
         }
     }

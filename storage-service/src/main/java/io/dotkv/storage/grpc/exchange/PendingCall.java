@@ -5,6 +5,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
+import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.MutationListener;
@@ -14,13 +15,10 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
-import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
-import io.dotkv.wire.AlgebraCodec;
-import io.dotkv.wire.UnaryReply;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import io.dotkv.storage.grpc.packed.PackedRecord;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,21 +27,23 @@ import org.slf4j.LoggerFactory;
  * A call of the data path without an answer yet. Whoever takes it out of {@link PendingCalls} ends it, and so it ends
  * exactly once.
  */
-public abstract sealed class PendingCall {
+public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutate {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCall.class);
 
     private final long deadlineNanos;
     private final TraceContext trace;
     private long id;
     private long preparedNanos;
+    private int size;
     private @Nullable Call message;
+    private @Nullable PackedRecord packed;
     /**
      * Whether it was given to the stream, so that the peer may get it. Written before the sender looks whether the call
      * is still pending; read after the call was taken out: one of both sees the other.
      */
     private volatile boolean handedOver;
 
-    private PendingCall(long deadlineNanos) {
+    PendingCall(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
         this.trace = Span.current().context();
     }
@@ -54,20 +54,20 @@ public abstract sealed class PendingCall {
         this.handedOver = handedOver;
     }
 
-    private PendingCall(PendingCall former) {
+    PendingCall(PendingCall former) {
         this(former, former.handedOver);
     }
 
-    public static Single<Requests.Read, Row> read(Requests.Read request) {
-        return new Single<>(Single.READ, request, request.deadlineNanos());
+    public static SingleCall<Row> read(Requests.Read request) {
+        return new SingleCall.OfRead(request);
     }
 
-    public static Single<Requests.Apply, Confirmation> apply(Requests.Apply request) {
-        return new Single<>(Single.APPLY, request, request.deadlineNanos());
+    public static SingleCall<Confirmation> apply(Requests.Apply request) {
+        return new SingleCall.OfApply(request);
     }
 
-    public static Single<PaxosCall, PaxosReply> paxos(PaxosCall request) {
-        return new Single<>(Single.PAXOS, request, request.deadlineNanos());
+    public static SingleCall<PaxosReply> paxos(PaxosCall request) {
+        return new SingleCall.OfPaxos(request);
     }
 
     final long deadlineNanos() {
@@ -83,15 +83,25 @@ public abstract sealed class PendingCall {
         id = newId;
     }
 
-    /** Makes the message that carries the call, once the call has its id. */
-    final void prepare(long nowNanos) {
+    /**
+     * Encodes the call, once it has its id.
+     *
+     * @param mayPack whether its stream takes packed calls. Those have no room for a trace
+     */
+    final void prepare(long nowNanos, boolean mayPack) {
+        preparedNanos = nowNanos;
+        packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos) : null;
+        if (packed != null) {
+            size = packed.sizeBytes();
+            return;
+        }
         Call.Builder call =
                 Call.newBuilder().setId(id).setTraceparent(trace.traceparent()).setTracestate(trace.tracestate());
         message = encode(call, nowNanos).build();
-        preparedNanos = nowNanos;
+        size = message.getSerializedSize();
     }
 
-    /** When the message was made, from which on its time runs. */
+    /** When it was encoded, from which on its time runs. */
     final long preparedNanos() {
         return preparedNanos;
     }
@@ -101,18 +111,29 @@ public abstract sealed class PendingCall {
         return false;
     }
 
-    /** The bytes of the message. */
+    /** The bytes that it adds to a message. */
     final int size() {
-        Call prepared = message;
-        return prepared == null ? 0 : prepared.getSerializedSize();
+        return size;
     }
 
-    /** Gives the message away to be sent; from now on the outcome is unknown until the answer comes. */
-    final @Nullable Call handOver() {
+    /** It is about to be sent; from now on the outcome is unknown until the answer comes. */
+    final void handOver() {
         handedOver = true;
-        Call prepared = message;
+    }
+
+    final boolean isHandedOver() {
+        return handedOver;
+    }
+
+    /** Gives its encoded form away, to the calls of a message or to its packed ones. */
+    final void moveInto(ExchangeRequest.Builder batch, List<PackedRecord> records) {
+        if (packed != null) {
+            records.add(packed);
+        } else if (message != null) {
+            batch.addCalls(message);
+        }
+        packed = null;
         message = null;
-        return prepared;
     }
 
     /** Ends the call without an answer: refused when the peer surely never got it, unknown otherwise. */
@@ -134,6 +155,20 @@ public abstract sealed class PendingCall {
         }
     }
 
+    /** Takes a packed row, which ends the call. */
+    void answered(PackedRecord row) {
+        malformed("it is of the wrong kind, a packed row");
+    }
+
+    /** Takes a packed confirmation, which ends the call. */
+    void confirmed(Outcome<Confirmation> done) {
+        malformed("it is of the wrong kind, a packed confirmation");
+    }
+
+    final void malformed(@Nullable String why) {
+        unknown("the answer is malformed: " + why);
+    }
+
     /** Whether it may go over another stream instead: when the peer cannot have got it. */
     boolean mayMove() {
         return !handedOver;
@@ -145,6 +180,12 @@ public abstract sealed class PendingCall {
 
     abstract Call.Builder encode(Call.Builder call, long nowNanos);
 
+    /** Its packed form; null when it has none. */
+    @Nullable
+    PackedRecord pack(long nowNanos) {
+        return null;
+    }
+
     void assigned(Reply reply) throws MalformedException {}
 
     abstract void done(Reply reply) throws MalformedException;
@@ -153,89 +194,9 @@ public abstract sealed class PendingCall {
 
     abstract void unknown(String why);
 
-    private static void require(Reply.AnswerCase kind, Reply reply) throws MalformedException {
+    static void require(Reply.AnswerCase kind, Reply reply) throws MalformedException {
         if (reply.getAnswerCase() != kind) {
             throw new MalformedException("it is of the wrong kind, " + reply.getAnswerCase());
-        }
-    }
-
-    /** A call with one answer, which may be done twice. */
-    public static final class Single<Q, T> extends PendingCall {
-        private static final Kind<Requests.Read, Row> READ = new Kind<>(
-                (call, request, now) -> call.setRead(StorageRequestCodec.encode(request, now)),
-                Reply.AnswerCase.ROW,
-                reply -> AlgebraCodec.decode(reply.getRow()));
-        private static final Kind<Requests.Apply, Confirmation> APPLY = new Kind<>(
-                (call, request, now) -> call.setApply(StorageRequestCodec.encode(request, now)),
-                Reply.AnswerCase.DURABLE,
-                reply -> StorageAnswerCodec.decode(reply.getDurable()));
-
-        private static final Kind<PaxosCall, PaxosReply> PAXOS = new Kind<>(
-                (call, request, now) -> call.setPaxos(PaxosCodec.encode(request, now)),
-                Reply.AnswerCase.PAXOS,
-                reply -> PaxosCodec.decode(reply.getPaxos()));
-
-        private final Kind<Q, T> kind;
-        private final Q request;
-        private final CompletableFuture<Outcome<T>> answer;
-
-        /** What a call of this kind and its answer are in messages. */
-        private record Kind<Q, T>(Encode<Q> encode, Reply.AnswerCase answer, UnaryReply.Decode<Reply, T> decode) {}
-
-        private interface Encode<Q> {
-            Call.Builder encode(Call.Builder call, Q request, long nowNanos);
-        }
-
-        private Single(Kind<Q, T> kind, Q request, long deadlineNanos) {
-            super(deadlineNanos);
-            this.kind = kind;
-            this.request = request;
-            answer = new CompletableFuture<>();
-        }
-
-        /** A call that may have reached the peer on another stream, whose answer is that of both. */
-        private Single(Single<Q, T> former) {
-            super(former);
-            kind = former.kind;
-            request = former.request;
-            answer = former.answer;
-        }
-
-        public CompletionStage<Outcome<T>> answer() {
-            return answer;
-        }
-
-        @Override
-        boolean mayMove() {
-            // The refusal of a second copy would hide that the first was proposed.
-            return super.mayMove() || !(request instanceof PaxosCall call && call.step() instanceof PaxosCall.Propose);
-        }
-
-        @Override
-        @Nullable
-        PendingCall moved() {
-            return mayMove() ? new Single<>(this) : null;
-        }
-
-        @Override
-        Call.Builder encode(Call.Builder call, long nowNanos) {
-            return kind.encode.encode(call, request, nowNanos);
-        }
-
-        @Override
-        void done(Reply reply) throws MalformedException {
-            require(kind.answer, reply);
-            answer.complete(Outcome.done(kind.decode.decode(reply)));
-        }
-
-        @Override
-        void refuse(Refusal refusal) {
-            answer.complete(Outcome.refused(refusal));
-        }
-
-        @Override
-        void unknown(String why) {
-            answer.complete(Outcome.unknown(why));
         }
     }
 

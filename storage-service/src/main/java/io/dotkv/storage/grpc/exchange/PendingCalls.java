@@ -83,10 +83,18 @@ final class PendingCalls {
         });
     }
 
+    /**
+     * Visits at least the calls that were added before and stay meanwhile. Nearly all have recent ids, so it goes back
+     * from the newest and stops when it has seen as many as there were.
+     */
     void forEach(Consumer<PendingCall> visitor) {
-        for (int slot = 0; slot <= mask && count() > 0; slot++) {
-            PendingCall call = slots.get(slot);
-            if (call != null) {
+        // In this order: a call is counted before it gets an id.
+        long newest = lastId.get();
+        int unseen = count.get();
+        for (int back = 0; back <= mask && unseen > 0 && count() > 0; back++) {
+            PendingCall call = slots.get(slotOf(newest - back));
+            if (call != null && call.id() <= newest) {
+                unseen--;
                 visitor.accept(call);
             }
         }

@@ -1,0 +1,117 @@
+package io.dotkv.storage.grpc.exchange;
+
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.trace.Span;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.kernel.trace.Tracer;
+import io.dotkv.proto.storage.v1.Call;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
+import io.dotkv.storage.grpc.codec.StorageRequestCodec;
+import io.dotkv.storage.grpc.codec.TimeLimits;
+import io.dotkv.storage.grpc.packed.HeldValues;
+import io.dotkv.storage.grpc.packed.PackedCall;
+import io.dotkv.storage.grpc.packed.PackedCodec;
+import io.dotkv.storage.grpc.packed.PackedRecord;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Decodes the calls of one stream and gives them to the storage. Each gets a last answer, also a malformed one. */
+final class CallDispatcher {
+    /**
+     * A mutation that came later is not begun: who sent it may have given it up since, and said so in what is not read
+     * yet.
+     */
+    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ExchangeHandler stream;
+    private final Storage storage;
+    private final Tracer tracer;
+    private final TimeLimits limits;
+    private final Map<Long, ExchangeReply.OfMutation> mutations = new ConcurrentHashMap<>();
+
+    CallDispatcher(ExchangeHandler stream, Storage storage, Tracer tracer, TimeLimits limits) {
+        this.stream = stream;
+        this.storage = storage;
+        this.tracer = tracer;
+        this.limits = limits;
+    }
+
+    /** @param now when the call would have come in, had it not been late */
+    void begin(PackedRecord call, long now) {
+        ExchangeReply answer = new ExchangeReply(stream, call.id(), call.sizeBytes(), Span.NONE);
+        try {
+            switch (PackedCodec.decodeCall(call, limits, now)) {
+                case PackedCall.OfRead(Requests.Read read, HeldValues held) ->
+                    storage.call(read).whenComplete((outcome, failure) -> answer.ofPackedRead(held, outcome, failure));
+                case PackedCall.OfApply(Requests.Apply apply) ->
+                    storage.call(apply).whenComplete(answer::ofPackedApply);
+            }
+        } catch (MalformedException e) {
+            answer.malformed(e);
+        } catch (RuntimeException e) {
+            answer.failed(e);
+        }
+    }
+
+    /** @param now when the call would have come in, had it not been late */
+    void begin(Call call, long now, long lateNanos) {
+        Span span = call.getTraceparent().isEmpty()
+                ? Span.NONE
+                : tracer.resume(
+                        "serve " + call.getRequestCase().name().toLowerCase(Locale.ROOT),
+                        new TraceContext(call.getTraceparent(), call.getTracestate()));
+        ExchangeReply answer = new ExchangeReply(stream, call.getId(), call.getSerializedSize(), span);
+        try (var _ = span.enter()) {
+            switch (call.getRequestCase()) {
+                case READ ->
+                    storage.call(StorageRequestCodec.decode(
+                                    call.getRead(),
+                                    limits.deadline(call.getRead().getTimeoutMicros(), now)))
+                            .whenComplete(answer::ofRead);
+                case APPLY ->
+                    storage.call(StorageRequestCodec.decode(
+                                    call.getApply(),
+                                    limits.deadline(call.getApply().getTimeoutMicros(), now)))
+                            .whenComplete(answer::ofApply);
+                case PAXOS ->
+                    storage.call(new Requests.Paxos(PaxosCodec.decode(
+                                    call.getPaxos(),
+                                    limits.deadline(call.getPaxos().getTimeoutMicros(), now))))
+                            .whenComplete(answer::ofPaxos);
+                case MUTATE -> {
+                    Requests.Mutate mutation = StorageRequestCodec.decode(
+                            call.getMutate(), limits.deadline(call.getMutate().getTimeoutMicros(), now));
+                    long id = call.getId();
+                    ExchangeReply.OfMutation listener = answer.ofMutation(mutation, () -> mutations.remove(id));
+                    if (lateNanos > LATE_NANOS) {
+                        answer.late(lateNanos);
+                    } else {
+                        mutations.put(id, listener);
+                        storage.mutate(mutation, listener);
+                    }
+                }
+                case REQUEST_NOT_SET -> throw new MalformedException("a call is a read, a mutation or an apply");
+            }
+        } catch (MalformedException e) {
+            answer.malformed(e);
+        } catch (RuntimeException e) {
+            answer.failed(e);
+        }
+    }
+
+    /** Nobody waits for this mutation any more. */
+    void giveUp(long id) {
+        ExchangeReply.OfMutation mutation = mutations.get(id);
+        if (mutation != null) {
+            mutation.giveUp();
+        }
+    }
+
+    void giveUpAll() {
+        mutations.values().forEach(ExchangeReply.OfMutation::giveUp);
+    }
+}

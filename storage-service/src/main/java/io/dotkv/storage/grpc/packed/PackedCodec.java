@@ -1,0 +1,110 @@
+package io.dotkv.storage.grpc.packed;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.grpc.codec.StorageRequestCodec;
+import io.dotkv.storage.grpc.codec.TimeLimits;
+import io.dotkv.wire.AlgebraCodec;
+
+/**
+ * Converts reads, applies and rows to packed records and back. An invalid record is refused with an explanation, by the
+ * same rules as a message.
+ *
+ * <pre>
+ * read    byte 1, varint placement, varint microseconds left, bytes key, held values
+ * apply   byte 2, varint placement, varint microseconds left, bytes request id, delta
+ * answer  row
+ * </pre>
+ */
+public final class PackedCodec {
+    private static final int READ = 1;
+    private static final int APPLY = 2;
+
+    /** With one leaf and three actors, beside the key and the request id. */
+    private static final int USUAL_BYTES = 80;
+
+    private PackedCodec() {}
+
+    public static PackedRecord encode(long id, Requests.Read read, long nowNanos) {
+        RecordWriter record =
+                new RecordWriter(USUAL_BYTES / 2 + read.key().bytes().length());
+        record.body.writeByte(READ);
+        record.body.writeVarint(read.placement());
+        record.body.writeVarint(TimeLimits.microsLeft(read.deadlineNanos(), nowNanos));
+        record.body.writeBytes(read.key().bytes());
+        HeldValues.write(record.body, read.held().leaves());
+        return record.finish(id);
+    }
+
+    public static PackedRecord encode(long id, Requests.Apply apply, long nowNanos) {
+        Bytes requestId = Bytes.utf8(apply.requestId());
+        RecordWriter record = new RecordWriter(
+                USUAL_BYTES + requestId.length() + apply.delta().key().bytes().length());
+        record.body.writeByte(APPLY);
+        record.body.writeVarint(apply.placement());
+        record.body.writeVarint(TimeLimits.microsLeft(apply.deadlineNanos(), nowNanos));
+        record.body.writeBytes(requestId);
+        record.write(apply.delta());
+        return record.finish(id);
+    }
+
+    /** @param nowNanos from when the time of the call runs */
+    public static PackedCall decodeCall(PackedRecord packed, TimeLimits limits, long nowNanos)
+            throws MalformedException {
+        RecordReader record = new RecordReader(packed);
+        ByteReader body = record.body;
+        int kind = body.readByte();
+        long placement = StorageRequestCodec.placement(body.readVarint());
+        long deadlineNanos = limits.deadline(body.readVarint(), nowNanos);
+        try {
+            PackedCall call = switch (kind) {
+                case READ ->
+                    new PackedCall.OfRead(
+                            new Requests.Read(placement, new Key(body.readBytes()), deadlineNanos),
+                            HeldValues.read(body));
+                case APPLY -> {
+                    String requestId = requestId(body);
+                    yield new PackedCall.OfApply(
+                            new Requests.Apply(placement, record.delta(), requestId, deadlineNanos));
+                }
+                default -> throw new MalformedException("a packed call is a read or an apply, not " + kind);
+            };
+            record.expectEnd();
+            return call;
+        } catch (IllegalArgumentException e) {
+            throw AlgebraCodec.malformed(e);
+        }
+    }
+
+    private static String requestId(ByteReader body) throws MalformedException {
+        ByteString id = AlgebraCodec.encode(body.readBytes());
+        if (!id.isValidUtf8()) {
+            throw new MalformedException("a request id is text in UTF-8");
+        }
+        return StorageRequestCodec.requestId(id.toStringUtf8(), id);
+    }
+
+    /** The answer to a read, without the payloads that its caller holds. */
+    public static PackedRecord encode(long id, Row row, HeldValues held) {
+        RecordWriter record = new RecordWriter(USUAL_BYTES);
+        record.write(row, held);
+        return record.finish(id);
+    }
+
+    /** The whole row of an answer to this read. */
+    public static Row decodeRow(PackedRecord packed, Requests.Read read) throws MalformedException {
+        RecordReader record = new RecordReader(packed);
+        try {
+            Row row = record.row(read.held());
+            record.expectEnd();
+            return row;
+        } catch (IllegalArgumentException e) {
+            throw AlgebraCodec.malformed(e);
+        }
+    }
+}
