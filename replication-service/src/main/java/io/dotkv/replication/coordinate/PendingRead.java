@@ -37,6 +37,11 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     private final CompletableFuture<Result<JoinedRow>> result = new CompletableFuture<>();
     private final long[] heldOf;
     private long againNanos;
+    /**
+     * The last row that came in. The own replica is asked first and usually answers at once, so that the others need
+     * not send its payloads.
+     */
+    private volatile Row held = Row.EMPTY;
 
     /** @param session what the answer has to reflect */
     public PendingRead(Operation.Read read, DotSet session, Topology topology, RequestPorts port) {
@@ -54,7 +59,11 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         this.hasSession = !session.isEmpty();
         Consistency level =
                 read.levelAmong(topology.layout().placementOf(partition).readers().length);
-        this.coordination = new ReadCoordination(read, topology.candidates(partition, replicas, level), session);
+        this.coordination = new ReadCoordination(
+                read,
+                topology.candidates(partition, replicas, level),
+                session,
+                port.clock().wallMillis());
     }
 
     /**
@@ -116,6 +125,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
             return false;
         }
         heldOf[replica] += bytes;
+        held = row;
         return true;
     }
 
@@ -124,7 +134,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
                 replicas[replica].read(
-                        new Requests.Read(topology.placement(), key, deadlineNanos),
+                        new Requests.Read(topology.placement(), key, deadlineNanos, held),
                         outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);

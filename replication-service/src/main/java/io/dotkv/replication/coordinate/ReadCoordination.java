@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * answered when its {@link BlockingReadRepair} is done.
  *
  * <p>Behind the answer, replicas whose leaves differ from the join are sent it, rows that come in late included. Repair
- * is a courtesy: convergence would do the same, later. So it may be lost, and is never waited for.
+ * is a courtesy: convergence would do the same, later. So it may be lost, is never waited for, and is not sent for
+ * {@link YoungWrites}.
  *
  * <p>The repair names the dots of the joined leaves as its events, which is sound because a live leaf is the whole
  * effect of its event on this key.
@@ -39,6 +40,7 @@ final class ReadCoordination {
     private final Operation.Read read;
     private final Candidates candidates;
     private final DotSet session;
+    private final YoungWrites young;
     private final AckTracker answers;
     private final @Nullable Row[] rows;
     private Row joined = Row.EMPTY;
@@ -48,8 +50,12 @@ final class ReadCoordination {
     private int unanswered;
     private boolean finished;
 
-    /** @param session what the answer has to reflect */
-    ReadCoordination(Operation.Read read, Candidates candidates, DotSet session) {
+    /**
+     * @param session what the answer has to reflect
+     * @param wallMillis when the read begins
+     */
+    ReadCoordination(Operation.Read read, Candidates candidates, DotSet session, long wallMillis) {
+        this.young = new YoungWrites(wallMillis);
         this.read = read;
         this.session = session;
         this.candidates = candidates;
@@ -141,7 +147,7 @@ final class ReadCoordination {
 
     private List<ReadEffect> took(int replica, Row row) {
         rows[replica] = row;
-        joined = joined.isEmpty() ? row : joined.join(row);
+        joined = joinedWith(row);
         if (finished) {
             return repairs(new ArrayList<>(1), replica, replica + 1);
         }
@@ -155,6 +161,22 @@ final class ReadCoordination {
             return effects;
         }
         return read.monotonic() ? settle() : answer(new ArrayList<>(1));
+    }
+
+    /** Usually the rows have the same leaves, and one context contains the other: then the join is one of them. */
+    private Row joinedWith(Row row) {
+        if (joined.isEmpty()) {
+            return row;
+        }
+        if (joined.leaves().equals(row.leaves())) {
+            if (joined.context().containsAll(row.context())) {
+                return joined;
+            }
+            if (row.context().containsAll(joined.context())) {
+                return row;
+            }
+        }
+        return joined.join(row);
     }
 
     private List<ReadEffect> settle() {
@@ -224,7 +246,7 @@ final class ReadCoordination {
         Delta delta = null;
         for (int replica = from; replica < to; replica++) {
             Row row = rows[replica];
-            if (row != null && !row.hasLeavesOf(joined)) {
+            if (row != null && !row.hasLeavesOf(joined) && !young.areAllMissingIn(row, joined)) {
                 delta = delta == null ? repair() : delta;
                 effects.add(new ReadEffect.Repair(replica, delta));
             }

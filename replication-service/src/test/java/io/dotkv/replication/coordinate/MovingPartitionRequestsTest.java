@@ -163,7 +163,8 @@ class MovingPartitionRequestsTest {
         return new ReadCoordination(
                 new Operation.Read(KEY, level, Optional.empty(), monotonic, 1000),
                 moving(level, reachable),
-                DotSet.EMPTY);
+                DotSet.EMPTY,
+                1_000_000);
     }
 
     @Test

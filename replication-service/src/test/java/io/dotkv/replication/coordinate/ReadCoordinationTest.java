@@ -11,7 +11,10 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.testkit.Samples;
+import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -27,11 +30,14 @@ import io.dotkv.storage.api.Refusal;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReadCoordinationTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");
+    private static final long NOW_MILLIS = 1_000_000;
     private static final Key KEY = Key.of("k");
     private static final Dot OLD = new Dot(new Actor(1, 1), 1);
     private static final Dot NEW = new Dot(new Actor(1, 1), 2);
@@ -73,6 +79,64 @@ class ReadCoordinationTest {
                 .containsExactly(
                         new Answer(new Row(List.of(), deleted.context()), List.of(A, B)),
                         new Repair(0, new Delta(KEY, List.of(), deleted.context(), List.of())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "99, false", "0, false", "-99, false", "-100, true"})
+    void aWriteThatMayStillBeOnItsWayIsNotRepaired(long ageMillis, boolean isRepaired) {
+        Leaf leaf = leaf(NEW, ageMillis);
+        Row written = new Row(List.of(leaf), FRESH.context());
+        Row deleted = new Row(List.of(), DotSet.upTo(NEW.actor(), 3));
+        Renewal renewal = new Renewal(new Dot(NEW.actor(), 3), leaf.time());
+        Row renewed = new Row(List.of(FRESH.leaves().getFirst().expiring(2 * NOW_MILLIS, renewal)), deleted.context());
+
+        assertThat(repairs(STALE, written)).as("a put").isEqualTo(isRepaired);
+        assertThat(repairs(written, deleted)).as("the delete of that put").isEqualTo(isRepaired);
+        assertThat(repairs(FRESH, renewed)).as("a renewal").isEqualTo(isRepaired);
+        assertThat(repairs(STALE, renewed)).as("an old put, renewed").isTrue();
+    }
+
+    @Test
+    void anOldWriteIsRepairedAlsoBesideAYoungOne() {
+        Row both = new Row(List.of(leaf(OLD, 5000), leaf(NEW, 0)), FRESH.context());
+
+        assertThat(repairs(Row.EMPTY, both)).isTrue();
+    }
+
+    @Test
+    void aMonotonicReadWaitsForAMajorityHoweverYoungTheWrite() {
+        ReadCoordination read = started(Consistency.QUORUM, DotSet.EMPTY, true);
+        read.answered(0, Outcome.done(STALE));
+
+        assertThat(read.answered(1, Outcome.done(new Row(List.of(leaf(NEW, 0)), FRESH.context()))))
+                .singleElement()
+                .isInstanceOf(Settle.class);
+    }
+
+    @Test
+    void theAnswerIsTheJoinAlsoOfRowsWithTheSameDots() {
+        Seeds.run(300, random -> {
+            Row one = Samples.row(random);
+            List<Leaf> leaves = one.leaves().stream()
+                    .map(leaf -> random.nextInt(4) == 0 ? leaf.expiring(random.nextInt(3), leaf.renewal()) : leaf)
+                    .toList();
+            Row other = new Row(leaves, Samples.dotSet(random)).fill(DotSet.EMPTY);
+            ReadCoordination read = started(Consistency.QUORUM);
+            read.answered(0, Outcome.done(one));
+
+            assertThat(read.answered(1, Outcome.done(other)))
+                    .containsExactly(new Answer(one.join(other), List.of(A, B)));
+        });
+    }
+
+    private static boolean repairs(Row behind, Row ahead) {
+        ReadCoordination read = started(Consistency.QUORUM);
+        read.answered(0, Outcome.done(behind));
+        return read.answered(1, Outcome.done(ahead)).stream().anyMatch(Repair.class::isInstance);
+    }
+
+    private static Leaf leaf(Dot dot, long ageMillis) {
+        return new Leaf(dot, Bytes.EMPTY, HybridTime.ofMillis(NOW_MILLIS - ageMillis), Bytes.utf8("v"));
     }
 
     @Test
@@ -147,7 +211,8 @@ class ReadCoordinationTest {
         return new ReadCoordination(
                 new Operation.Read(KEY, level, Optional.empty(), monotonic, 1000),
                 new Candidates(List.of(A, B, C), reachable, level),
-                session);
+                session,
+                NOW_MILLIS);
     }
 
     @Test

@@ -276,6 +276,12 @@ class UnreachableNodesTest extends ThreeNodes {
     void aReadRepairsTheReplicaThatIsBehindWithoutWaitingForIt() {
         putMissedByN3("k", "v");
         assertThat(n2.at(ALL).get("k")).containsExactly("v");
+        assertThat(n2.replication().status().repairs())
+                .as("the write may be on its way")
+                .isZero();
+
+        c.pass(100 * MILLI);
+        assertThat(n2.at(ALL).get("k")).containsExactly("v");
         assertThat(n3.has("k")).isEmpty();
         c.pass(5 * MILLI);
         assertThat(n3.has("k")).containsExactly("v");
