@@ -68,6 +68,7 @@ public final class LocalStorage implements Storage {
     private final CopyGate copies;
     private final HintStore hints;
     private final PaxosCalls paxos;
+    private final RoomCheck room;
     private final Quarantine quarantine = new Quarantine();
     private final ChangeSignal signal = new ChangeSignal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -111,13 +112,19 @@ public final class LocalStorage implements Storage {
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released());
+        this.room = new RoomCheck(engine);
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
-        periodic.start(settings);
+        periodic.start(settings, room);
     }
 
     @Override
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        StorageState present = assigned.state();
+        Refusal full = present == null || closed.get() ? null : room.refusal(present, call);
+        if (full != null) {
+            return refused(full);
+        }
         return switch (call) {
             case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> {
@@ -234,10 +241,13 @@ public final class LocalStorage implements Storage {
             case StorageState.NotTaken(Refusal refusal) -> listener.ended(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 Actor actor = found.state().actor();
+                Refusal full = closed.get() ? null : room.refusal(found.state(), request);
                 if (closed.get()) {
                     listener.ended(Outcome.refused(found.state().stopping()));
                 } else if (actor == null) {
                     listener.ended(Outcome.refused(found.state().withoutBoot()));
+                } else if (full != null) {
+                    listener.ended(Outcome.refused(full));
                 } else {
                     found.shard().submitWrite(new MutateTask(found, actor, quarantine, request, listener));
                 }
@@ -245,8 +255,9 @@ public final class LocalStorage implements Storage {
         }
     }
 
-    private CompletionStage<Outcome<Integer>> absorb(PullMessage message) {
+    private CompletionStage<Outcome<Integer>> absorb(PullMessage pulled) {
         return answer(state -> {
+            PullMessage message = room.admitted(state, pulled);
             Replica replica = state.replicaOf(message.partition());
             if (replica == null || replica.reading().voting()) {
                 return writes.absorb(state, message);

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The periodic work of a storage until it is closed: it checks whether the engine accepts writes, samples the clocks,
- * increases the storage age, and syncs the log if batches are not synced individually.
+ * The periodic work of a storage until it is closed: it checks whether the engine accepts writes and has room, samples
+ * the clocks, increases the storage age, and syncs the log if batches are not synced individually.
  */
 final class PeriodicWork {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWork.class);
@@ -40,8 +40,8 @@ final class PeriodicWork {
         this.readers = readers;
     }
 
-    void start(StorageSettings settings) {
-        every(EngineHealth.LOOK_NANOS, this::look);
+    void start(StorageSettings settings, RoomCheck room) {
+        every(EngineHealth.LOOK_NANOS, () -> look(room));
         every(AGE_NANOS, () -> {
             var _ = readers.answer(this::age);
         });
@@ -79,7 +79,7 @@ final class PeriodicWork {
         }
     }
 
-    private void look() {
+    private void look(RoomCheck room) {
         long nowNanos = environment.clock().monotonicNanos();
         if (assigned.isReleasing()) {
             var _ = readers.answer(() -> {
@@ -101,6 +101,7 @@ final class PeriodicWork {
         if (engineHealth.failure() == null) {
             try {
                 engineHealth.look(nowNanos);
+                room.look();
             } catch (EngineException closing) {
                 // Whoever needs the engine next finds out.
             }

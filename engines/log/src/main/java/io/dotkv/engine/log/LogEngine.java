@@ -7,6 +7,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.EngineStatistic;
+import io.dotkv.storage.api.engine.Room;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,11 @@ public final class LogEngine implements Engine {
         writer.mergeSoon();
         return "the disk is nearly full: " + (free >> 20) + " MiB are free, and the log engine keeps " + (needed >> 20)
                 + " MiB for merging; delete keys, add nodes, or make room on the disk";
+    }
+
+    @Override
+    public Room room() {
+        return index.room();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dotkv.engine.memory;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.Room;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +28,10 @@ public final class OffHeapMap implements Engine {
     private final MapWriter writer;
     private final ReentrantLock writing = new ReentrantLock();
     private final long slackBytes;
-    private final long capacityBytes;
-    private volatile Usage usage = new Usage(0, 0, 0);
+    private volatile Usage usage;
     private volatile boolean isClosed;
 
-    private record Usage(long usedBytes, long takenBytes, long keys) {}
+    private record Usage(Room room, long takenBytes, long keys) {}
 
     /**
      * An empty map.
@@ -48,7 +48,7 @@ public final class OffHeapMap implements Engine {
         this.map = new Structure(hashSeed);
         this.writer = new MapWriter(map, limitBytes);
         this.slackBytes = (limitBytes - reserveBytes) / SLACK_ONE_IN;
-        this.capacityBytes = limitBytes - reserveBytes - slackBytes;
+        this.usage = new Usage(new Room(0, limitBytes - reserveBytes - slackBytes, reserveBytes), 0, 0);
     }
 
     @Override
@@ -123,7 +123,7 @@ public final class OffHeapMap implements Engine {
     @Override
     public @Nullable String whyFull() {
         // No batch may come that would free what a snapshot has kept.
-        if (usedBytes() >= capacityBytes && writing.tryLock()) {
+        if (room().isFull() && writing.tryLock()) {
             try {
                 if (!isClosed) {
                     writer.tidy();
@@ -132,15 +132,19 @@ public final class OffHeapMap implements Engine {
                 measureAndUnlock();
             }
         }
-        return usedBytes() < capacityBytes
-                ? null
-                : "its " + (capacityBytes >> 20) + " MiB of memory for data are used up";
+        return !room().isFull() ? null : "its " + (capacityBytes() >> 20) + " MiB of memory for data are used up";
+    }
+
+    @Override
+    public Room room() {
+        return usage.room;
     }
 
     private void measureAndUnlock() {
         try {
             long uncounted = Math.min(map.slabs.freeBytes(), slackBytes);
-            usage = new Usage(map.pages.usedBytes() - uncounted, map.pages.takenBytes(), writer.keys());
+            Room room = new Room(map.pages.usedBytes() - uncounted, capacityBytes(), room().reserveBytes());
+            usage = new Usage(room, map.pages.takenBytes(), writer.keys());
         } finally {
             writing.unlock();
         }
@@ -148,12 +152,12 @@ public final class OffHeapMap implements Engine {
 
     /** The memory of data and indexes after the last batch, with what snapshots keep. */
     public long usedBytes() {
-        return usage.usedBytes;
+        return room().usedBytes();
     }
 
     /** The {@link #usedBytes} from which on it is full. */
     public long capacityBytes() {
-        return capacityBytes;
+        return room().capacityBytes();
     }
 
     /** The memory that it has taken from the system, used or not. */

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The bytes that a key takes, the time to load keys, and gets beside a writer against gets alone. Run by hand. Times
- * are CPU time of the thread. Argument: millions of keys with values of 10 bytes, as the log engine's index has them
- * (10).
+ * The bytes that a key takes, and gets beside a writer against gets alone. Run by hand. Times are CPU time of the
+ * thread. With a number as its argument it loads so many million keys with values of 10 bytes, as the log engine's
+ * index has.
  */
 final class OffHeapMapBenchmark {
     private static final int KEY_BYTES = 19;
@@ -22,9 +22,12 @@ final class OffHeapMapBenchmark {
     private OffHeapMapBenchmark() {}
 
     public static void main(String[] arguments) {
-        int keys = (arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10) * 1_000_000;
-        load(keys, 10, 1).close();
-        load(keys, 10, keys / KEYS_IN_A_BATCH).close();
+        if (arguments.length > 0) {
+            int keys = Integer.parseInt(arguments[0]) * 1_000_000;
+            load(keys, 10, 1).close();
+            load(keys, 10, keys / KEYS_IN_A_BATCH).close();
+            return;
+        }
         load(300_000, 1024, 30).close();
         try (OffHeapMap map = load(1_000_000, 100, 100)) {
             double[] ratios = new double[ROUNDS];

@@ -9,6 +9,7 @@ import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Quorum;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -139,7 +140,8 @@ public final class PaxosAttempt {
                         call.subject() + " was not done: " + Group.TOO_MANY_IDS + ". Retry later. If this lasts, use "
                                 + "ids of the form NAME#NUMBER with few names.")));
             case Outcome.Refused<PaxosReply>(Refusal refusal)
-            when refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE ->
+            when refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE
+                    || refusal.detail().contains(Room.FULL) ->
                 end(new Refuse(FailureMessages.refused(
                         call.subject(), candidates.nodes().get(start.proposer), refusal)));
             case Outcome.Refused<PaxosReply>(Refusal refusal) ->

@@ -69,6 +69,11 @@ public interface Engine extends View, AutoCloseable {
         return null;
     }
 
+    /** How much of its memory for keys it uses. Cheap: it is asked for each write. */
+    default Room room() {
+        return Room.UNLIMITED;
+    }
+
     /** Bytes on disk; 0 for memory. */
     long diskBytes();
 

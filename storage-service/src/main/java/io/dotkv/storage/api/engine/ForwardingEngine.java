@@ -72,6 +72,11 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public Room room() {
+        return engine.room();
+    }
+
+    @Override
     public long diskBytes() {
         return engine.diskBytes();
     }
