@@ -78,7 +78,13 @@ final class Merger {
             isAskedToReclaim = false;
         }
         return (begun != null || oldest.number <= mergeThrough || exceeds(DUE_RATIO))
-                && freeBytes > 2 * oldest.liveBytes + settings.stepBytes();
+                && hasRoom(oldest, freeBytes);
+    }
+
+    /** Merging gives nothing back while a snapshot keeps the merged segments, so it must not use up the reserve then. */
+    private boolean hasRoom(Segment oldest, long freeBytes) {
+        long spareBytes = log.segments.holdsDeleted() ? settings.reserveBytes() : settings.reserveBytes() / 8;
+        return freeBytes > 2 * oldest.liveBytes + settings.stepBytes() + spareBytes;
     }
 
     private boolean isWorthMergingAll(long freeBytes) {

@@ -13,14 +13,17 @@ import java.util.function.Function;
  */
 final class Segments {
     private volatile SegmentList present;
+    private int open;
     private boolean closed;
 
     Segments(List<Segment> all) {
         present = listOf(all);
     }
 
-    private static SegmentList listOf(List<Segment> all) {
-        all.forEach(segment -> segment.lists++);
+    private SegmentList listOf(List<Segment> all) {
+        for (Segment segment : all) {
+            open += segment.lists++ == 0 ? 1 : 0;
+        }
         return new SegmentList(all);
     }
 
@@ -46,6 +49,9 @@ final class Segments {
 
     /** Makes a further reader of a list that is in use. */
     synchronized <T> T pin(SegmentList list, Function<SegmentList, T> reader) {
+        if (list.users == 0) {
+            throw new EngineException("the snapshot is closed");
+        }
         T made = reader.apply(list);
         list.users++;
         return made;
@@ -61,7 +67,14 @@ final class Segments {
             return List.of();
         }
         list.all.forEach(segment -> segment.lists--);
-        return list.all.stream().filter(segment -> segment.lists == 0).toList();
+        List<Segment> unused = list.all.stream().filter(segment -> segment.lists == 0).toList();
+        open -= unused.size();
+        return unused;
+    }
+
+    /** Whether a deleted segment is still read, and so still takes room on the disk. */
+    synchronized boolean holdsDeleted() {
+        return open > present.all.size();
     }
 
     synchronized void close() {

@@ -7,15 +7,56 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.engine.memory.OffHeapMap;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LogEngineTest extends EngineContract {
     private final LogRig rig = new LogRig(new SeededRandom(1));
 
+    private final List<Engine> indexes = new ArrayList<>();
+    private long indexBytes = 64 << 20;
+
     @Override
     protected Engine open() {
+        rig.index = () -> {
+            indexes.add(new OffHeapMap(indexBytes, indexBytes / 4, 1));
+            return indexes.getLast();
+        };
         return rig.open();
+    }
+
+    @AfterEach
+    void freeMemory() {
+        indexes.forEach(Engine::close);
+    }
+
+    @Test
+    void aFullIndexIsARefusalFromWhichDeletesLeadOutAndAStartWithLessMemorySaysWhatItNeeds() {
+        indexBytes = 4 << 20;
+        rig.settings = LogSettings.of(512);
+        Engine engine = open();
+        int batches = 0;
+        for (; engine.whyFull() == null; batches++) {
+            String prefix = batches + " " + "k".repeat(200);
+            write(engine, batch -> IntStream.range(0, 500).forEach(n -> batch.put(key(prefix + n), value("v"))));
+        }
+        assertThat(engine.whyFull()).contains("the index of the log engine is full", "--memory-mib");
+        engine.close();
+
+        indexBytes = 2 << 20;
+        assertThatThrownBy(this::open)
+                .isInstanceOf(EngineException.class)
+                .hasMessageContaining("the index of its " + 500 * batches + " keys does not fit")
+                .hasMessageContaining("It needs about 4 MiB");
+
+        indexBytes = 4 << 20;
+        Engine again = open();
+        write(again, batch -> batch.deleteRange(key("1"), key("2")));
+        assertThat(again.whyFull()).isNull();
     }
 
     @Test

@@ -128,6 +128,21 @@ class MergerTest {
     }
 
     @Test
+    void mergingWaitsWhileTheDiskIsFullOfSegmentsThatASnapshotKeeps() {
+        Engine engine = filled();
+        Engine.Snapshot snapshot = engine.snapshot();
+        write(engine, batch -> batch.deleteRange(key(KEYS / 2), key(KEYS)));
+        rig.disk.limitTo(rig.disk.usedBytes() + 80_000);
+        rig.idle();
+        assertThat(rig.files(Segment.name(1))).isEmpty();
+        assertThat(rig.files(Segment.name(3))).isNotEmpty();
+        snapshot.close();
+        assertThat(engine.whyFull()).isNotNull();
+        rig.idle();
+        assertThat(engine.whyFull()).isNull();
+    }
+
+    @Test
     void segmentsStayFewHoweverTheLogGrowsAndHoweverOftenItStarts() {
         rig.settings = new LogSettings(100, 30, 4000, 100, 0);
         for (int start = 0; start < 30; start++) {
