@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nothing but an engine and its provider knows which engines there are. */
 class EnginesTest {
     /** Names of engines that are also words, which a text or a JSON key may use. */
-    private static final List<String> WORDS = List.of("memory");
+    private static final List<String> WORDS = List.of("log", "memory");
 
     @Test
     void theDefaultComesFirst() {
@@ -66,10 +66,10 @@ class EnginesTest {
     void theHelpAndTheRefusalOfAnUnknownEngineListThoseThatThereAre() {
         assertThat(Run.of("node", "--help").out())
                 .containsIgnoringWhitespaces(
-                        "Storage engine: rocksdb, memory. Default: rocksdb. memory loses all data when the process ends.");
+                        "Storage engine: rocksdb, log, memory. Default: rocksdb. memory loses all data when the process ends.");
         Run refused = Run.of("node", "--engine", "tape");
         assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(refused.err()).contains("--engine is one of: rocksdb, memory; not 'tape'");
+        assertThat(refused.err()).contains("--engine is one of: rocksdb, log, memory; not 'tape'");
     }
 
     @Test
@@ -92,7 +92,8 @@ class EnginesTest {
         Pattern names = Pattern.compile(
                 EngineProvider.all().stream()
                         .map(EngineProvider::name)
-                        .map(name -> WORDS.contains(name) ? "(?<!put\\()\"" + name + "\"|--engine " + name : name)
+                        .map(name ->
+                                WORDS.contains(name) ? "(?<!put\\(|name\\()\"" + name + "\"|--engine " + name : name)
                         .collect(Collectors.joining("|")),
                 Pattern.CASE_INSENSITIVE);
         List<String> spelling = new ArrayList<>();

@@ -74,6 +74,7 @@ public final class StorageRig implements AutoCloseable {
 
     private StorageSettings settings = settings(StorageSettings.Durability.SYNC);
     private String machineBoot = "boot 1";
+    private String engineName = System.getProperty("dotkv.engine", "");
     private boolean isAlone;
     private boolean isAccepted;
     private int boot;
@@ -102,6 +103,12 @@ public final class StorageRig implements AutoCloseable {
 
     StorageRig with(StorageSettings changed) {
         settings = changed;
+        return this;
+    }
+
+    /** On this engine, and not on the first durable one or that of the property {@code dotkv.engine}. */
+    StorageRig on(String name) {
+        engineName = name;
         return this;
     }
 
@@ -178,6 +185,7 @@ public final class StorageRig implements AutoCloseable {
 
     private Engine openEngine() {
         EngineProvider provider = EngineProvider.all().stream()
+                .filter(each -> engineName.isEmpty() || each.name().equals(engineName))
                 .filter(EngineProvider::isDurable)
                 .findFirst()
                 .orElseThrow();
@@ -360,8 +368,8 @@ public final class StorageRig implements AutoCloseable {
     void flipBitIn(byte[] part) throws IOException {
         int flipped = 0;
         try (Stream<Path> files = Files.list(folder.resolve("engine"))) {
-            for (Path file :
-                    files.filter(any -> any.toString().endsWith(".sst")).toList()) {
+            for (Path file : files.filter(any -> any.toString().matches(".*[.](sst|segment)"))
+                    .toList()) {
                 byte[] bytes = Files.readAllBytes(file);
                 int at = com.google.common.primitives.Bytes.indexOf(bytes, part);
                 if (at >= 0) {

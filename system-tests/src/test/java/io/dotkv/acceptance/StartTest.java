@@ -30,6 +30,23 @@ final class StartTest {
     }
 
     @Test
+    void aNodeOnTheLogEngineKeepsWhatItAcknowledgedThroughAStopAndAKill(@TempDir Path folder) {
+        try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder, "--engine", "log")) {
+            node.start().awaitServing();
+            Calls.answered("a put", () -> Calls.put(node, "in a segment", "apples", "", Consistency.ALL));
+            assertThat(node.stop()).isZero();
+            put(node.start().awaitServing(), "pears");
+            node.kill();
+            assertThat(get(node.start().awaitServing())).isEqualTo("pears");
+            assertThat(Calls.get(node, "in a segment", Consistency.ALL)
+                            .getValues(0)
+                            .getValue())
+                    .isEqualTo("apples");
+            assertThat(folder.resolve("n1/storage/log/manifest")).exists();
+        }
+    }
+
+    @Test
     void aStartOnAnEmptyFolderTellsTheBootOnceAndAlarmsNobody(@TempDir Path folder) throws IOException {
         Files.createDirectory(folder.resolve("n1"));
         try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder)) {

@@ -145,7 +145,8 @@ final class LogLoader {
         }
         return new EngineException(
                 "the index of its " + keys + " keys does not fit into memory. It needs about " + ((bytes >> 20) + 1)
-                        + " MiB: start the node with that much as --block-cache-mib, or with more --memory-mib",
+                        + " MiB: start the node with more --memory-mib, or with a third more than that as "
+                        + "--block-cache-mib",
                 cause);
     }
 }

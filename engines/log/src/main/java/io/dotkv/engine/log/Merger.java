@@ -77,11 +77,12 @@ final class Merger {
             deletedBytes = 0;
             isAskedToReclaim = false;
         }
-        return (begun != null || oldest.number <= mergeThrough || exceeds(DUE_RATIO))
-                && hasRoom(oldest, freeBytes);
+        return (begun != null || oldest.number <= mergeThrough || exceeds(DUE_RATIO)) && hasRoom(oldest, freeBytes);
     }
 
-    /** Merging gives nothing back while a snapshot keeps the merged segments, so it must not use up the reserve then. */
+    /**
+     * Merging gives nothing back while a snapshot keeps the merged segments, so it must not use up the reserve then.
+     */
     private boolean hasRoom(Segment oldest, long freeBytes) {
         long spareBytes = log.segments.holdsDeleted() ? settings.reserveBytes() : settings.reserveBytes() / 8;
         return freeBytes > 2 * oldest.liveBytes + settings.stepBytes() + spareBytes;

@@ -67,7 +67,8 @@ final class Segments {
             return List.of();
         }
         list.all.forEach(segment -> segment.lists--);
-        List<Segment> unused = list.all.stream().filter(segment -> segment.lists == 0).toList();
+        List<Segment> unused =
+                list.all.stream().filter(segment -> segment.lists == 0).toList();
         open -= unused.size();
         return unused;
     }

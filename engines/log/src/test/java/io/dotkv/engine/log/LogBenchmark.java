@@ -18,9 +18,9 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
- * What the log engine costs by itself, on real files, in CPU time of one thread that also merges. Keys have 19 bytes, as
- * that of a row whose key has 16, and values 100. Run by hand. Arguments: how often all keys are overwritten (5), and the
- * numbers of keys (1000000 10000000).
+ * What the log engine costs by itself, on real files, in CPU time of one thread that also merges. Keys have 19 bytes,
+ * as that of a row whose key has 16, and values 100. Run by hand. Arguments: how often all keys are overwritten (5),
+ * and the numbers of keys (1000000 10000000).
  */
 final class LogBenchmark {
     private static final int KEY_BYTES = 19;

@@ -3,11 +3,11 @@ package io.dotkv.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.engine.memory.OffHeapMap;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.engine.memory.OffHeapMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -290,7 +290,7 @@ class LocalStorageTest {
         StorageDescription description = done(ann.storage().call(new Requests.Describe()));
         assertThat(description.node()).isEqualTo("n1");
         assertThat(description.boot()).isEqualTo(1);
-        assertThat(description.engine()).isEqualTo("rocksdb");
+        assertThat(description.engine()).isEqualTo(System.getProperty("dotkv.engine", "rocksdb"));
         assertThat(description.durability()).isEqualTo("sync");
         assertThat(description.partitions()).isEqualTo(StorageRig.PARTITIONS);
         assertThat(description.logRecordsEstimate()).isEqualTo(50);

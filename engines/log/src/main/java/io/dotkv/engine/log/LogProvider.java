@@ -1,0 +1,83 @@
+package io.dotkv.engine.log;
+
+import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.disk.SystemDisk;
+import io.dotkv.engine.memory.OffHeapMap;
+import io.dotkv.kernel.system.ThreadScheduler;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.provider.EngineProvider;
+import io.dotkv.storage.api.provider.EngineSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Provides the {@link LogEngine}, behind the journal and the event files. */
+public final class LogProvider implements EngineProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(LogProvider.class);
+
+    /** Between two steps of merging in the background, so that it reads at most 100 MB a second. */
+    private static final long PAUSE_NANOS = 5_000_000;
+
+    @Override
+    public String name() {
+        return LogEngine.NAME;
+    }
+
+    @Override
+    public boolean isDurable() {
+        return true;
+    }
+
+    /** The index gets the share of the block cache, but for what the event files take. */
+    @Override
+    public Engine open(EngineSettings settings) {
+        return open(settings, settings.blockCacheBytes() - EngineStack.filterBytes(settings));
+    }
+
+    /** The index takes as much memory as the keys need. */
+    @Override
+    public Optional<Engine> openExisting(Path place) {
+        return Files.exists(place.resolve(Manifest.NAME))
+                ? Optional.of(open(EngineSettings.in(place), 1L << 38))
+                : Optional.empty();
+    }
+
+    private static Engine open(EngineSettings settings, long indexBytes) {
+        SystemDisk disk = SystemDisk.lock(settings.directory());
+        ThreadScheduler merging =
+                new ThreadScheduler("dotkv-merge", (_, failure) -> LOG.error("unexpected error in a merge", failure));
+        try {
+            Executor paced = step -> merging.schedule(step, PAUSE_NANOS);
+            Engine log =
+                    LogEngine.open(ports(disk, settings, indexBytes, paced), LogSettings.of(settings.maxOpenFiles()));
+            return EngineStack.open(closing(log, merging), disk, settings);
+        } catch (RuntimeException e) {
+            merging.close();
+            disk.close();
+            throw e;
+        }
+    }
+
+    private static LogPorts ports(SystemDisk disk, EngineSettings settings, long indexBytes, Executor background) {
+        // The memtables must still find room when the index is full, also at the next start.
+        long reserveBytes = 2 * settings.memtableBytes();
+        SecureRandom random = new SecureRandom();
+        Engine index = new OffHeapMap(indexBytes + reserveBytes, reserveBytes, random.nextLong());
+        return new LogPorts(disk, index, background, new FolderCopies(settings.directory()), random.nextLong());
+    }
+
+    private static Engine closing(Engine log, ThreadScheduler merging) {
+        return new ForwardingEngine(log) {
+            @Override
+            public void close() {
+                super.close();
+                merging.close();
+            }
+        };
+    }
+}
