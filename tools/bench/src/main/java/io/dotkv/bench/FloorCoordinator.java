@@ -2,6 +2,7 @@ package io.dotkv.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
@@ -12,42 +13,55 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceImplBase;
 import io.dotkv.proto.replication.v1.Value;
-import io.dotkv.proto.storage.v1.ApplyRequest;
-import io.dotkv.proto.storage.v1.Call;
-import io.dotkv.proto.storage.v1.Delta;
-import io.dotkv.proto.storage.v1.Leaf;
-import io.dotkv.proto.storage.v1.ReadRequest;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.SplittableRandom;
 
 /**
- * A coordinator that only forwards messages: the same messages on the same paths as a real one, to replicas that only
- * acknowledge. Touched from the event loop only.
+ * A coordinator that only forwards: a put goes to all replicas, and the key of a get to as many as its level needs. Its
+ * answers are constants of the size of real ones. Touched from the event loop only.
  */
 final class FloorCoordinator extends ReplicationServiceImplBase {
     private static final String CONTEXT = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8gISIjJCUmJygpKissLS4v";
-    private static final String REQUEST_ID = "00000000-0000-0000-0000-000000000000";
-    private static final long TIMEOUT_MICROS = 5_000_000;
+    private static final PutResponse STORED = PutResponse.newBuilder()
+            .setContext(CONTEXT)
+            .setReplaced(1)
+            .addAcknowledgedBy("n1")
+            .addAcknowledgedBy("n2")
+            .setRequestId("00000000-0000-0000-0000-000000000000")
+            .build();
 
     private final List<FloorPeer> peers;
     private final FloorReplica own;
+    private final GetResponse found;
 
-    FloorCoordinator(List<FloorPeer> peers, FloorReplica own) {
+    FloorCoordinator(List<FloorPeer> peers, FloorReplica own, int valueBytes) {
         this.peers = List.copyOf(peers);
         this.own = own;
+        byte[] value = new byte[valueBytes];
+        new SplittableRandom(1).nextBytes(value);
+        this.found = GetResponse.newBuilder()
+                .setPresence(Presence.FOUND)
+                .addValues(Value.newBuilder()
+                        .setRawValue(UnsafeByteOperations.unsafeWrap(value))
+                        .setWrittenAt(Timestamp.newBuilder().setSeconds(1))
+                        .setDot("1.1:123456"))
+                .setContext(CONTEXT)
+                .addAnsweredBy("n1")
+                .addAnsweredBy("n2")
+                .build();
     }
 
-    /** Runs the task when so many of the other replicas have answered as the level asks for beside this one. */
-    private static Runnable after(Consistency level, Runnable task) {
-        int needed = switch (level) {
-            case ONE -> 0;
-            case TWO, QUORUM, LOCAL_QUORUM, CONSISTENCY_UNSPECIFIED, UNRECOGNIZED -> 1;
-            case ALL -> 2;
+    private static int replicas(Consistency level) {
+        return switch (level) {
+            case ONE -> 1;
+            case TWO, QUORUM, LOCAL_QUORUM, CONSISTENCY_UNSPECIFIED, UNRECOGNIZED -> 2;
+            case ALL -> 3;
         };
-        if (needed == 0) {
-            task.run();
-        }
+    }
+
+    /** Runs the task when the result has been run so many times. */
+    private static Runnable after(int needed, Runnable task) {
         return new Runnable() {
             private int answers;
 
@@ -61,69 +75,30 @@ final class FloorCoordinator extends ReplicationServiceImplBase {
         };
     }
 
-    private void put(PutRequest request, Consumer<PutResponse> answer) {
-        Delta delta = Delta.newBuilder()
-                .setKey(request.getRawKey())
-                .addLeaves(Leaf.newBuilder()
-                        .setDot(FloorReplica.DOT)
-                        .setTime(1L << 50)
-                        .setPayload(request.getRawValue()))
-                .setContext(FloorReplica.CONTEXT)
-                .addEvents(FloorReplica.DOT)
-                .build();
-        ApplyRequest apply = ApplyRequest.newBuilder()
-                .setPlacement(1)
-                .setDelta(delta)
-                .setRequestId(REQUEST_ID)
-                .setTimeoutMicros(TIMEOUT_MICROS)
-                .build();
-        Runnable answered = after(request.getConsistency(), () -> answer.accept(stored()));
-        peers.forEach(peer -> peer.call(Call.newBuilder().setApply(apply), answered));
+    private void write(PutRequest request, Runnable done) {
+        Runnable answered = after(replicas(request.getConsistency()), done);
+        ByteString bytes = request.getRawKey().concat(request.getRawValue());
+        peers.forEach(peer -> peer.call(bytes, answered));
+        own.store(bytes, answered);
     }
 
-    private static PutResponse stored() {
-        return PutResponse.newBuilder()
-                .setContext(CONTEXT)
-                .setReplaced(1)
-                .addAcknowledgedBy("n1")
-                .addAcknowledgedBy("n2")
-                .setRequestId(REQUEST_ID)
-                .build();
-    }
-
-    private void get(GetRequest request, Consumer<GetResponse> answer) {
-        ReadRequest read = ReadRequest.newBuilder()
-                .setPlacement(1)
-                .setKey(request.getRawKey())
-                .setTimeoutMicros(TIMEOUT_MICROS)
-                .build();
-        Runnable answered = after(request.getConsistency(), () -> answer.accept(found()));
-        int asked = request.getConsistency() == Consistency.ALL ? 2 : 1;
-        peers.stream().limit(asked).forEach(peer -> peer.call(Call.newBuilder().setRead(read), answered));
-    }
-
-    private GetResponse found() {
-        ByteString payload = own.row().getLeaves(0).getPayload();
-        return GetResponse.newBuilder()
-                .setPresence(Presence.FOUND)
-                .addValues(Value.newBuilder()
-                        .setRawValue(payload)
-                        .setWrittenAt(Timestamp.newBuilder().setSeconds(1))
-                        .setDot("1.1:123456"))
-                .setContext(CONTEXT)
-                .addAnsweredBy("n1")
-                .addAnsweredBy("n2")
-                .build();
+    private void read(GetRequest request, Runnable done) {
+        int needed = replicas(request.getConsistency());
+        Runnable answered = after(needed, done);
+        for (int peer = 0; peer < needed - 1; peer++) {
+            peers.get(peer).call(request.getRawKey(), answered);
+        }
+        answered.run();
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> answers) {
-        put(request, answer -> end(answers, answer));
+        write(request, () -> end(answers, STORED));
     }
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> answers) {
-        get(request, answer -> end(answers, answer));
+        read(request, () -> end(answers, found));
     }
 
     private static <T> void end(StreamObserver<T> answers, T answer) {
@@ -133,31 +108,17 @@ final class FloorCoordinator extends ReplicationServiceImplBase {
 
     @Override
     public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> answers) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(PipelineRequest request) {
-                PipelineResponse.Builder response =
-                        PipelineResponse.newBuilder().setId(request.getId());
-                if (request.hasPut()) {
-                    put(
-                            request.getPut(),
-                            put -> answers.onNext(response.setPut(put).build()));
-                } else {
-                    get(
-                            request.getGet(),
-                            get -> answers.onNext(response.setGet(get).build()));
-                }
+        return FloorStream.of(answers, request -> {
+            PipelineResponse.Builder response = PipelineResponse.newBuilder().setId(request.getId());
+            if (request.hasPut()) {
+                write(
+                        request.getPut(),
+                        () -> answers.onNext(response.setPut(STORED).build()));
+            } else {
+                read(
+                        request.getGet(),
+                        () -> answers.onNext(response.setGet(found).build()));
             }
-
-            @Override
-            public void onError(Throwable broken) {
-                // The client has gone; there is nobody to tell.
-            }
-
-            @Override
-            public void onCompleted() {
-                answers.onCompleted();
-            }
-        };
+        });
     }
 }

@@ -3,7 +3,9 @@ package io.dotkv.bench;
 import io.dotkv.cli.api.process.ParentWatch;
 import io.dotkv.client.Endpoint;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,11 +24,14 @@ public final class FloorNodeCommand implements Callable<Integer> {
     @Option(names = "--parent-pid", required = true, description = "Exit when this process ends.")
     private long parentPid;
 
+    @Option(names = "--journal", description = "A new file. Writes are acknowledged when they are synced in it.")
+    private @Nullable Path journal;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (FloorNode node = new FloorNode(Endpoint.parse(listen), Endpoint.parseAll(peers), valueBytes)) {
+        try (FloorNode node = new FloorNode(Endpoint.parse(listen), Endpoint.parseAll(peers), valueBytes, journal)) {
             node.start();
-            ParentWatch.onGone(parentPid, node::close);
+            ParentWatch.onGone(parentPid, node::stop);
             node.awaitEnd();
         }
         return 0;

@@ -1,73 +1,59 @@
 package io.dotkv.bench;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.UnsafeByteOperations;
-import io.dotkv.proto.storage.v1.ActorDots;
-import io.dotkv.proto.storage.v1.Applied;
-import io.dotkv.proto.storage.v1.Call;
-import io.dotkv.proto.storage.v1.Dot;
-import io.dotkv.proto.storage.v1.DotSet;
-import io.dotkv.proto.storage.v1.ExchangeRequest;
-import io.dotkv.proto.storage.v1.ExchangeResponse;
-import io.dotkv.proto.storage.v1.Leaf;
-import io.dotkv.proto.storage.v1.Reply;
-import io.dotkv.proto.storage.v1.Row;
-import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceImplBase;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
-/** A replica that only acknowledges. It reports every apply as durable, and returns the same row for every read. */
-final class FloorReplica extends StorageServiceImplBase {
-    static final Dot DOT =
-            Dot.newBuilder().setNode(1).setBoot(1).setCounter(123_456).build();
-    static final DotSet CONTEXT = DotSet.newBuilder()
-            .addActors(ActorDots.newBuilder().setNode(1).setBoot(1).addRuns(123_456))
+/**
+ * A replica that only acknowledges, and with a journal does so after a sync.
+ *
+ * <p>A frame has the number of its calls, and then their keys and values, which are never parsed. Frames are answered
+ * in their order, with a few bytes for each call. They stand for the version that a real replica names.
+ */
+final class FloorReplica implements BindableService {
+    private static final String SERVICE = "dotkv.bench.Floor";
+    private static final int ANSWER_BYTES = 8;
+
+    static final MethodDescriptor<BytesValue, BytesValue> EXCHANGE = MethodDescriptor.newBuilder(
+                    ProtoUtils.marshaller(BytesValue.getDefaultInstance()),
+                    ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .setFullMethodName(SERVICE + "/Exchange")
             .build();
 
-    private final Row row;
+    private final @Nullable FloorJournal journal;
 
-    FloorReplica(int valueBytes) {
-        byte[] value = new byte[valueBytes];
-        new SplittableRandom(1).nextBytes(value);
-        ByteString payload = UnsafeByteOperations.unsafeWrap(value);
-        row = Row.newBuilder()
-                .addLeaves(Leaf.newBuilder().setDot(DOT).setTime(1L << 50).setPayload(payload))
-                .setContext(CONTEXT)
-                .build();
+    FloorReplica(@Nullable FloorJournal journal) {
+        this.journal = journal;
     }
 
-    Row row() {
-        return row;
+    void store(ByteString bytes, Runnable stored) {
+        if (journal == null) {
+            stored.run();
+        } else {
+            journal.append(bytes, stored);
+        }
     }
 
     @Override
-    public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> answers) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(ExchangeRequest request) {
-                ExchangeResponse.Builder response = ExchangeResponse.newBuilder();
-                for (Call call : request.getCallsList()) {
-                    response.addReplies(answer(call));
-                }
-                answers.onNext(response.build());
-            }
-
-            @Override
-            public void onError(Throwable broken) {
-                // The coordinator has gone; there is nobody to tell.
-            }
-
-            @Override
-            public void onCompleted() {
-                answers.onCompleted();
-            }
-        };
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(SERVICE)
+                .addMethod(EXCHANGE, ServerCalls.asyncBidiStreamingCall(this::exchange))
+                .build();
     }
 
-    private Reply answer(Call call) {
-        Reply.Builder reply = Reply.newBuilder().setId(call.getId());
-        return call.hasRead()
-                ? reply.setRow(row).build()
-                : reply.setDurable(Applied.newBuilder().setPlacement(1)).build();
+    private StreamObserver<BytesValue> exchange(StreamObserver<BytesValue> answers) {
+        return FloorStream.of(answers, frame -> {
+            int calls = frame.getValue().asReadOnlyByteBuffer().getInt();
+            BytesValue answer = BytesValue.of(UnsafeByteOperations.unsafeWrap(new byte[calls * ANSWER_BYTES]));
+            store(frame.getValue(), () -> answers.onNext(answer));
+        });
     }
 }

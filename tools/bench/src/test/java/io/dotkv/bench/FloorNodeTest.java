@@ -7,19 +7,28 @@ import io.dotkv.client.Endpoint;
 import io.dotkv.client.Route;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.proto.replication.v1.Consistency;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class FloorNodeTest {
     @ParameterizedTest
-    @CsvSource({"STREAM,QUORUM", "UNARY,QUORUM", "STREAM,ONE", "STREAM,ALL"})
-    void theFloorServesEveryWorkload(Route.Path path, Consistency level) throws Exception {
+    @CsvSource({
+        "STREAM,QUORUM,false",
+        "UNARY,QUORUM,false",
+        "STREAM,ONE,false",
+        "STREAM,ALL,false",
+        "STREAM,QUORUM,true"
+    })
+    void theFloorServesEveryWorkload(Route.Path path, Consistency level, boolean isDurable, @TempDir Path folder)
+            throws Exception {
         List<Endpoint> endpoints = Stream.generate(() -> new Endpoint("127.0.0.1", Ports.free(1)))
                 .limit(3)
                 .toList();
@@ -29,7 +38,8 @@ class FloorNodeTest {
                 List<Endpoint> peers = endpoints.stream()
                         .filter(other -> !other.equals(endpoint))
                         .toList();
-                FloorNode node = new FloorNode(endpoint, peers, 100);
+                Path journal = isDurable ? folder.resolve("journal-" + nodes.size()) : null;
+                FloorNode node = new FloorNode(endpoint, peers, 100, journal);
                 node.start();
                 nodes.add(node);
             }
@@ -53,7 +63,9 @@ class FloorNodeTest {
                 assertThat(result.writes().getTotalCount()).isGreaterThan(500);
             }
         } finally {
-            nodes.forEach(FloorNode::close);
+            for (FloorNode node : nodes) {
+                node.close();
+            }
         }
     }
 }
