@@ -14,7 +14,7 @@ from peers.rounds import Limits, Turn
 from peers.rows import Load
 from peers.systems import HOST, PORTS, Floor, System
 
-START_SECONDS = 180
+START_SECONDS = 300
 PRELOAD_IN_FLIGHT = 256
 
 

@@ -45,17 +45,16 @@ class Report:
 
     def _setting(self) -> str:
         versions = {turn.system.split()[0]: turn.version for turn in self._turns}
-        peers = ("etcd", "Cassandra", "Valkey")
-        present = ", ".join(f"{peer} {versions[peer]}" for peer in peers if peer in versions)
         machines = " and ".join(dict.fromkeys(turn.machine for turn in self._turns))
-        sentences = [f"Machine: {machines}.", *([f"The peers are {present}."] if present else [])]
-        sentences += [
-            f"{peer} is left out: it was not installed or not selected." for peer in peers if peer not in versions
-        ]
+        counts = {f"{turns[0].keys:,}" for row, turns in self._rows.items() if row.kind is not Kind.KEYS}
+        sentences = [f"Machine: {machines}.", *([f"There are {' or '.join(sorted(counts))} keys."] if counts else [])]
+        for peer in ("etcd", "Cassandra", "Valkey"):
+            absent = "is left out: it was not installed or not selected"
+            sentences.append(f"{peer} {'has the version ' + versions[peer] if peer in versions else absent}.")
         sentences.append(
-            f"In the rounds that count, JIT compilers took at most {self._limits.jit_percent:g} % of the CPU time,"
+            f"In the rounds that count, JIT compilers took at most {self._limits.jit_percent:g} % of the CPU time, "
+            f"and idle clusters at most {self._limits.idle_percent:g} % of the machine."
         )
-        sentences.append(f"and idle clusters at most {self._limits.idle_percent:g} % of the machine.")
         return _prose(" ".join(sentences))
 
     def _ratios(self) -> dict[tuple[Row, str], dict[str, Ratio]]:
@@ -79,8 +78,8 @@ class Report:
             parts += [
                 _prose(
                     "Each cell has DotKV's figure divided by that of the other side: the median, the range, and the "
-                    "number of rounds. The figure is throughput, except in the rows of p50, where less is better. A dash "
-                    "means that no round counts."
+                    "number of rounds. The figure is throughput, except in the rows of p50, where less is better. "
+                    "A dash means that no round counts."
                 ),
                 _table(["load", "against", *(f"`{engine}`" for engine in self._engines)], lines),
             ]
@@ -89,8 +88,8 @@ class Report:
         if figures := self._figures(row for row in self._rows if row.kind not in (Kind.YCSB, Kind.SUSTAINED)):
             parts += [
                 _prose(
-                    "These are the medians of each side. CPU time is for one operation. It and the resident memory are "
-                    "sums over all nodes. Errors and missing keys are those of all rounds, also of rounds that do not count."
+                    "These are the medians of each side. CPU time is for one operation. It and the resident memory "
+                    "are sums over all nodes. Errors and missing keys are those of all rounds, counted or not."
                 ),
                 figures,
             ]
@@ -111,7 +110,7 @@ class Report:
         figures = self._figures(row for row in self._rows if row.kind is Kind.YCSB)
         introduction = (
             "YCSB's own client has 64 threads, which make unary calls. A record has ten fields of 100 bytes, and is "
-            "stored as a map. Writes are synced. Latencies are those of reads, and each run includes the client's start."
+            "stored as a map. Writes are synced. Latencies are those of reads. Each run includes the client's start."
         )
         return ["### YCSB", _prose(introduction), figures] if figures else []
 

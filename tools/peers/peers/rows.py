@@ -114,7 +114,7 @@ def _subject(row: Row, engine: str, selection: Selection) -> tuple[DotKv, dict[s
             replace(subject, name=f"{name}, {keys:,} keys", data=Data(keys, 100, "uniform"))
             for keys in (10 * data.keys, 100 * data.keys)
         )
-        return many, {"a tenth of the keys": few}
+        return many, {f"a tenth of {many.data.keys:,} keys": few}
     if row.kind is Kind.CORES:
         one = replace(subject, name=f"{name}, one core", cores=1)
         return replace(subject, name=f"{name}, two cores", cores=2), {"one core": one}
@@ -123,7 +123,9 @@ def _subject(row: Row, engine: str, selection: Selection) -> tuple[DotKv, dict[s
     peers = (_peer(peer, row, data, selection.home) for peer in row.peers if peer in selection.peers)
     against = {peer.name: peer for peer in peers}
     if selection.other_home and row.kind is not Kind.YCSB:
-        against["the other build"] = replace(subject, name=f"{name}, other build", home=selection.other_home)
+        other = replace(subject, home=selection.other_home)
+        label = f"build {other.version()}"
+        against[label] = replace(other, name=f"{name}, {label}")
     return subject, against
 
 

@@ -79,7 +79,9 @@ class Runner:
             cluster.start()
             pids = [node.pid for node in cluster.nodes]
             say(f"{system.name} has its keys: processes {pids}, ports {cluster.ports}, logs in {cluster.folder}")
-            self._warm_up(cluster, [row for row in rows if row.kind not in (Kind.YCSB, Kind.SUSTAINED)])
+            rows = [row for row in rows if row.kind not in (Kind.YCSB, Kind.SUSTAINED)]
+            by_load = {replace(row.load, protocol=system.protocol(row.load.protocol)): row for row in rows}
+            self._warm_up(cluster, list(by_load.values()))
         except Failure as failure:
             self._leave_out(system, failure)
 

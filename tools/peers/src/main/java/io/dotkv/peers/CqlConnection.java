@@ -40,14 +40,14 @@ final class CqlConnection implements Target {
     private final List<Waiting> byStream = new ArrayList<>();
     private final Deque<Integer> freeStreams = new ArrayDeque<>();
     private final EventLoop loop;
-    private final Connection connection;
+    private final TcpConnection connection;
     private final byte[] insert;
     private final byte[] select;
 
     CqlConnection(int port, EventLoop loop, boolean createsSchema)
             throws InterruptedException, ExecutionException, TimeoutException {
         this.loop = loop;
-        connection = new Connection(port, loop, this::read);
+        connection = new TcpConnection(port, loop, this::read);
         try {
             await(STARTUP, body -> shortString(shortString(body.writeShort(1), "CQL_VERSION"), "3.0.0"), _ -> true);
             for (String statement : createsSchema ? SCHEMA : List.<String>of()) {
@@ -79,7 +79,7 @@ final class CqlConnection implements Target {
                 answer -> result.complete(decode.apply(answer)),
                 reason -> result.completeExceptionally(new IOException(reason)));
         loop.execute(() -> request(opcode, body, waiting));
-        return result.get(Connection.SETUP_SECONDS, TimeUnit.SECONDS);
+        return result.get(TcpConnection.SETUP_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

@@ -6,38 +6,38 @@ import io.grpc.MethodDescriptor.MethodType;
 /** DotKV by unary calls: plain puts and gets, or strict puts. */
 final class DotKvCalls implements Target {
     private static final MethodDescriptor<byte[], byte[]> PUT =
-            Rpc.method(MethodType.UNARY, DotKvMessages.REPLICATION + "Put");
+            GrpcConnection.method(MethodType.UNARY, DotKvMessages.REPLICATION + "Put");
     private static final MethodDescriptor<byte[], byte[]> GET =
-            Rpc.method(MethodType.UNARY, DotKvMessages.REPLICATION + "Get");
+            GrpcConnection.method(MethodType.UNARY, DotKvMessages.REPLICATION + "Get");
     private static final MethodDescriptor<byte[], byte[]> STRICT_PUT =
-            Rpc.method(MethodType.UNARY, "dotkv.strict.v1.StrictService/Put");
+            GrpcConnection.method(MethodType.UNARY, "dotkv.strict.v1.StrictService/Put");
 
     private final DotKvMessages messages = new DotKvMessages();
-    private final Rpc rpc;
+    private final GrpcConnection connection;
     private final boolean isStrict;
 
-    DotKvCalls(Rpc rpc, boolean isStrict) {
-        this.rpc = rpc;
+    DotKvCalls(GrpcConnection connection, boolean isStrict) {
+        this.connection = connection;
         this.isStrict = isStrict;
     }
 
     @Override
     public void send(Operation operation) {
         if (isStrict) {
-            rpc.call(STRICT_PUT, messages.strictPut(operation), _ -> operation.stored(), operation::failed);
+            connection.call(STRICT_PUT, messages.strictPut(operation), _ -> operation.stored(), operation::failed);
         } else if (operation.isGet()) {
-            rpc.call(
+            connection.call(
                     GET,
                     messages.get(operation),
                     answer -> operation.found(DotKvMessages.valueBytes(answer)),
                     operation::failed);
         } else {
-            rpc.call(PUT, messages.put(operation), _ -> operation.stored(), operation::failed);
+            connection.call(PUT, messages.put(operation), _ -> operation.stored(), operation::failed);
         }
     }
 
     @Override
     public void close() {
-        rpc.close();
+        connection.close();
     }
 }

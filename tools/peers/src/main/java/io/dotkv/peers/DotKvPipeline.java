@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** DotKV by one stream of ReplicationService.Pipeline, which is opened again after it has ended. */
 final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target {
     private static final MethodDescriptor<byte[], byte[]> PIPELINE =
-            Rpc.method(MethodType.BIDI_STREAMING, DotKvMessages.REPLICATION + "Pipeline");
+            GrpcConnection.method(MethodType.BIDI_STREAMING, DotKvMessages.REPLICATION + "Pipeline");
     private static final int ID = 1;
     private static final int REQUEST_PUT = 3;
     private static final int REQUEST_GET = 4;
@@ -22,12 +22,12 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
     private final DotKvMessages messages = new DotKvMessages();
     private final ProtoWriter request = new ProtoWriter();
     private final LongObjectHashMap<Operation> waiting = new LongObjectHashMap<>(1024);
-    private final Rpc rpc;
+    private final GrpcConnection connection;
     private @Nullable ClientCall<byte[], byte[]> stream;
     private long lastId;
 
-    DotKvPipeline(Rpc rpc) {
-        this.rpc = rpc;
+    DotKvPipeline(GrpcConnection connection) {
+        this.connection = connection;
     }
 
     @Override
@@ -40,7 +40,7 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
             request.message(REQUEST_PUT, messages.put(operation));
         }
         if (stream == null) {
-            stream = rpc.start(PIPELINE, this);
+            stream = connection.start(PIPELINE, this);
         }
         stream.sendMessage(request.toBytes());
     }
@@ -61,12 +61,12 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
     @Override
     public void onClose(Status status, Metadata trailers) {
         stream = null;
-        waiting.values().forEach(operation -> operation.failed(Rpc.describe(status)));
+        waiting.values().forEach(operation -> operation.failed(GrpcConnection.describe(status)));
         waiting.clear();
     }
 
     @Override
     public void close() {
-        rpc.close();
+        connection.close();
     }
 }

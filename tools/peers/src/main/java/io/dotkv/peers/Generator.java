@@ -47,12 +47,12 @@ public final class Generator {
             while (nodes.size() < load.ports().size()) {
                 nodes.add(connect(load.protocol(), load.ports().get(nodes.size()), nodes.isEmpty()));
             }
-            ClosedLoop closedLoop = new ClosedLoop(load, nodes, loop);
-            String result = closedLoop.run();
-            isClean = closedLoop.wasClean();
+            LoadRun run = new LoadRun(load, nodes, loop);
+            String result = run.run();
+            isClean = run.wasClean();
             return result;
         } catch (ExecutionException | TimeoutException notConnected) {
-            return "{\"refused\":" + ClosedLoop.quote(notConnected.toString()) + "}";
+            return "{\"refused\":" + LoadRun.quote(notConnected.toString()) + "}";
         } finally {
             if (!isClean) {
                 open.remove(name).forEach(Target::close);
@@ -63,10 +63,10 @@ public final class Generator {
     private Target connect(String protocol, int port, boolean isFirst)
             throws InterruptedException, ExecutionException, TimeoutException {
         return switch (protocol) {
-            case "pipeline" -> new DotKvPipeline(new Rpc(port, loop));
-            case "unary" -> new DotKvCalls(new Rpc(port, loop), false);
-            case "strict-unary" -> new DotKvCalls(new Rpc(port, loop), true);
-            case "etcd" -> new EtcdCalls(new Rpc(port, loop));
+            case "pipeline" -> new DotKvPipeline(new GrpcConnection(port, loop));
+            case "unary" -> new DotKvCalls(new GrpcConnection(port, loop), false);
+            case "strict-unary" -> new DotKvCalls(new GrpcConnection(port, loop), true);
+            case "etcd" -> new EtcdCalls(new GrpcConnection(port, loop));
             case "cql" -> new CqlConnection(port, loop, isFirst);
             case "resp" -> new RespConnection(port, loop);
             default -> throw new IllegalArgumentException("unknown protocol " + protocol);

@@ -15,10 +15,10 @@ final class RespConnection implements Target {
     private static final int CRLF = '\r' << 8 | '\n';
 
     private final Queue<Operation> waiting = new ArrayDeque<>();
-    private final Connection connection;
+    private final TcpConnection connection;
 
     RespConnection(int port, EventLoop loop) throws InterruptedException, ExecutionException, TimeoutException {
-        connection = new Connection(port, loop, this::read);
+        connection = new TcpConnection(port, loop, this::read);
     }
 
     @Override

@@ -55,15 +55,15 @@ public final class YcsbBinding extends DB {
     private static final EventLoop LOOP = new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("dotkv", true), EpollIoHandler.newFactory())
             .next();
-    private static final Map<String, Rpc> CONNECTIONS = new ConcurrentHashMap<>();
+    private static final Map<String, GrpcConnection> CONNECTIONS = new ConcurrentHashMap<>();
 
     private final DotKvMessages messages = new DotKvMessages();
-    private List<Rpc> nodes = List.of();
+    private List<GrpcConnection> nodes = List.of();
 
     public YcsbBinding() {}
 
     private static MethodDescriptor<byte[], byte[]> method(String name) {
-        return Rpc.method(MethodType.UNARY, DotKvMessages.REPLICATION + name);
+        return GrpcConnection.method(MethodType.UNARY, DotKvMessages.REPLICATION + name);
     }
 
     @Override
@@ -77,10 +77,10 @@ public final class YcsbBinding extends DB {
                 .toList();
     }
 
-    private static Rpc connect(String endpoint) {
+    private static GrpcConnection connect(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
         int port = Integer.parseInt(endpoint.substring(colon + 1));
-        return new Rpc(new InetSocketAddress(endpoint.substring(0, colon), port), LOOP);
+        return new GrpcConnection(new InetSocketAddress(endpoint.substring(0, colon), port), LOOP);
     }
 
     @Override

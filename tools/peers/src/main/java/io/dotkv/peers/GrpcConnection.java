@@ -21,14 +21,14 @@ import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /** A gRPC connection whose messages are plain bytes. Answers arrive on the event loop. */
-final class Rpc {
+final class GrpcConnection {
     private final ManagedChannel channel;
 
-    Rpc(int port, EventLoop loop) {
+    GrpcConnection(int port, EventLoop loop) {
         this(new InetSocketAddress(Target.HOST, port), loop);
     }
 
-    Rpc(InetSocketAddress address, EventLoop loop) {
+    GrpcConnection(InetSocketAddress address, EventLoop loop) {
         channel = NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
                 .directExecutor()

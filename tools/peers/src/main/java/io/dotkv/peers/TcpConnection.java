@@ -16,14 +16,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A TCP connection that sends all requests of one turn of the event loop together, as gRPC does. */
-final class Connection {
+final class TcpConnection {
     static final long SETUP_SECONDS = 30;
 
     private final Channel channel;
     private @Nullable ByteBuf unsent;
 
     /** @param reader takes one answer from the bytes, or returns false if they do not contain a whole one */
-    Connection(int port, EventLoop loop, Predicate<ByteBuf> reader)
+    TcpConnection(int port, EventLoop loop, Predicate<ByteBuf> reader)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChannelFuture connected = new Bootstrap()
                 .group(loop)
@@ -35,6 +35,12 @@ final class Connection {
                         if (!reader.test(bytes)) {
                             bytes.readerIndex(start);
                         }
+                    }
+
+                    /** What is in flight stays unanswered, which its load reports. */
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
+                        context.close();
                     }
                 })
                 .connect(Target.HOST, port);

@@ -11,13 +11,13 @@ import java.util.function.IntSupplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * Runs one load: each slot sends its next operation when its last one has ended. A key always goes to the same node.
- * Values are slices of random bytes, so that nothing can compress them. A failed operation counts as an error, and is
- * sent again after a pause.
+ * Runs one load as a closed loop: each slot sends its next operation when its last one has ended. A key always goes to
+ * the same node. Values are slices of random bytes, so that nothing can compress them. A failed operation counts as an
+ * error, and is sent again after a pause.
  *
  * <p>Threading: one thread calls {@link #run}; all state belongs to the event loop.
  */
-final class ClosedLoop {
+final class LoadRun {
     private static final int POOL_BYTES = 1 << 22;
     private static final long RETRY_MILLIS = 50;
     private static final long STALL_SECONDS = 20;
@@ -41,7 +41,7 @@ final class ClosedLoop {
     private String firstError = "no answer";
     private long missing;
 
-    ClosedLoop(Load load, List<Target> nodes, EventLoop loop) {
+    LoadRun(Load load, List<Target> nodes, EventLoop loop) {
         this.load = load;
         this.nodes = nodes;
         this.loop = loop;
