@@ -1,12 +1,12 @@
 package io.dotkv.acceptance;
 
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.RebuildKeys;
+import io.dotkv.storage.api.provider.EngineProvider;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * What lies in the files of a storage that is stopped, entry by entry, counted by kind: the third byte of an entry's
@@ -25,17 +25,16 @@ final class DiskContent {
     static DiskContent of(Path folder, RunningNode stopped) {
         DiskContent content = new DiskContent();
         Path files = folder.resolve(stopped.name()).resolve("storage/rocksdb");
-        try (Options options = new Options();
-                RocksDB database = RocksDB.openReadOnly(options, files.toString());
-                RocksIterator entry = database.newIterator()) {
-            for (entry.seekToFirst(); entry.isValid(); entry.next()) {
+        try (Engine engine = EngineProvider.named("rocksdb")
+                        .orElseThrow()
+                        .openExisting(files)
+                        .orElseThrow();
+                Cursor entry = engine.scan(new byte[0], RebuildKeys.endOfStorage())) {
+            while (entry.next()) {
                 int kind = entry.key()[2];
                 content.entries.merge(kind, 1L, Long::sum);
                 content.bytes.merge(kind, (long) entry.key().length + entry.value().length, Long::sum);
             }
-            entry.status();
-        } catch (RocksDBException e) {
-            throw new IllegalStateException(e);
         }
         return content;
     }

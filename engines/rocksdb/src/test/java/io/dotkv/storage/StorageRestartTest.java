@@ -8,6 +8,7 @@ import static io.dotkv.storage.StorageRig.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.MoreFiles;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -29,11 +30,13 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ScriptedEngine;
 import io.dotkv.storage.local.StorageSettings;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -298,6 +301,17 @@ class StorageRestartTest {
         copy(folder.resolve("crashed"), folder.resolve("after"));
         StorageRig after = periodic("after", 1).alone().takingCopyForOriginal().onMachineBoot("boot 2");
         assertGoesOn(after, "went down", List.of("apples"));
+    }
+
+    @Test
+    void replicasWhoseJournalIsMissingDoNotVoteOrSaySoWhenTheyHaveNoOthers() throws IOException {
+        started(rig("ann", 1)).close();
+        delete(folder.resolve("ann/engine/journal/1"));
+        assertThat(rig("ann", 1).start().notVoting()).containsExactly(new PartitionId(1), new PartitionId(3));
+
+        StorageRig alone = filledAlone("alone");
+        delete(folder.resolve("alone/engine/journal"));
+        assertGoesOn(alone, "damaged or missing", List.of("apples"));
     }
 
     private StorageRig filledAlone(String name) {
@@ -567,15 +581,16 @@ class StorageRestartTest {
         return rig(name, node).with(StorageRig.settings(StorageSettings.Durability.PERIODIC));
     }
 
-    /** Drops the end of the newest write-ahead log, as a machine does that had not yet written it to the disk. */
+    /** Drops the end of each journal, as a machine does that had not yet written it to the disk. */
     private static void cutLog(Path engine) throws IOException {
-        try (Stream<Path> files = Files.list(engine)) {
-            Path log = files.filter(file -> file.toString().endsWith(".log"))
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-            try (RandomAccessFile cut = new RandomAccessFile(log.toFile(), "rw")) {
-                cut.setLength(cut.length() * 2 / 3);
-            }
+        for (Path journal : MoreFiles.listFiles(engine.resolve("journal"))) {
+            Path segment = Collections.max(
+                    MoreFiles.listFiles(journal),
+                    Comparator.comparingLong(file -> file.toFile().length()));
+            byte[] bytes = Files.readAllBytes(segment);
+            int last = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("kept");
+            Arrays.fill(bytes, last, bytes.length, (byte) 0);
+            Files.write(segment, bytes);
         }
     }
 

@@ -5,6 +5,7 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.encoding.NewerFormatException;
 import io.dotkv.kernel.system.DurableFile;
+import io.dotkv.storage.identity.FileIdentityStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,11 +16,11 @@ import java.util.Optional;
  * because a layer takes a row or record that it cannot decode for damage, and repairs it.
  *
  * <p>The storage and the cluster layer can run in different processes, so each has the number in its own subfolder.
- * Folders of the formats 1 and 2 have none.
+ * Folders of the formats 1 and 2 have none, and their releases go by the format of the identity file.
  */
 final class FolderFormat {
     /** A release raises it if it writes anything, on disk or to other nodes, that the release before cannot read. */
-    static final int CURRENT = 3;
+    static final int CURRENT = 4;
 
     private static final List<Service> LAYERS = List.of(Service.STORAGE, Service.CLUSTER);
     private static final int FILE_FORMAT = 1;
@@ -51,6 +52,9 @@ final class FolderFormat {
                 writer.writeVarint(CURRENT);
                 file.write(writer.toByteArray());
             }
+        }
+        if (settings.runs(Service.STORAGE) && settings.storage().engine().isDurable()) {
+            new FileIdentityStore(NodeSettings.identityIn(settings.data()), false).raiseFormat();
         }
     }
 

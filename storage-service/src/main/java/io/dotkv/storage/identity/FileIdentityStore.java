@@ -9,7 +9,10 @@ import java.util.Optional;
 
 /** Stores the identity in a file that is replaced as a whole. */
 public final class FileIdentityStore implements IdentityStore {
-    private static final int FORMAT = 3;
+    /** Both have the same content. The higher one says that the engine may have a journal. */
+    private static final int OLDEST_FORMAT = 3;
+
+    private static final int FORMAT = 4;
 
     private final DurableFile file;
 
@@ -18,13 +21,25 @@ public final class FileIdentityStore implements IdentityStore {
     /** @param isAccepted whether somebody has said that there is no newer data than this, whatever it looks like */
     public FileIdentityStore(Path path, boolean isAccepted) {
         this.isAccepted = isAccepted;
-        this.file = new DurableFile(path, FORMAT);
+        this.file = new DurableFile(path, OLDEST_FORMAT, FORMAT);
+    }
+
+    /**
+     * Keeps out the releases that know neither the format of the folder nor journals, and would run without what these
+     * hold. Without an identity it leaves a file that has none.
+     */
+    public void raiseFormat() {
+        try {
+            file.raiseVersion();
+        } catch (IOException e) {
+            throw new EngineException("cannot read the identity of the data. " + e.getMessage(), e);
+        }
     }
 
     @Override
     public Optional<Identity> load() {
         try {
-            Optional<byte[]> content = file.read();
+            Optional<byte[]> content = file.read().filter(bytes -> bytes.length > 0);
             return content.isEmpty() ? Optional.empty() : Optional.of(decode(content.get()));
         } catch (IOException e) {
             throw new EngineException("cannot read the identity of the data. " + e.getMessage(), e);

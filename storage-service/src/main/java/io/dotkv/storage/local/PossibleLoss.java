@@ -83,6 +83,14 @@ final class PossibleLoss {
         }
     }
 
+    /** The journal of a partition was damaged or missing, which the engine has logged. */
+    void lostJournal(Assignment assignment) {
+        if (!assignment.hasDonors() && sentence.isEmpty()) {
+            lost("A journal of node " + assignment.node() + " was damaged or missing. Acknowledged writes may be "
+                    + "missing, and no other node has them. The node continues with the data that it has.");
+        }
+    }
+
     /** Tells when replicas vote that had too few donors, once all are done. */
     void look(StorageState state) {
         int present = 0;

@@ -155,6 +155,8 @@ final class ReplicaOpener {
                 .open(partition.partition(), partition.placement(), engine, batch);
         if (opened.catchUp().mark().isLeftOut()) {
             loss.leftOut(partition.partition(), assignment);
+        } else if (opened.catchUp().mark().hasLostJournal()) {
+            loss.lostJournal(assignment);
         }
         return opened;
     }

@@ -47,7 +47,7 @@ public record ReplicaStart(
             batch.put(store.keys().catchingUp(), mark.bytes());
             replica.writes().addTo(batch);
             replica.writes().written();
-        } else if (isAccepted && !mark.isLeftOut()) {
+        } else if ((isAccepted && !mark.isLeftOut()) || mark.hasLostJournal()) {
             batch.delete(store.keys().catchingUp());
         }
         return replica;

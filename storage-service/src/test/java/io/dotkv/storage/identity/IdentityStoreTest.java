@@ -3,6 +3,7 @@ package io.dotkv.storage.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,6 +48,21 @@ class IdentityStoreTest {
         assertThat(IDENTITY.cleanlyStopped().behind()).isTrue();
         assertThat(IDENTITY.withStorageId("other").storageId()).isEqualTo("other");
         assertThat(IDENTITY.withStorageId("5eed")).isEqualTo(IDENTITY);
+    }
+
+    /** The releases without a journal read format 3 and nothing else. */
+    @Test
+    void aRaisedFormatKeepsEarlierReleasesOutAndChangesNothingElse() throws IOException {
+        new DurableFile(folder.resolve("own"), 3).write(IDENTITY.encode());
+        Files.copy(folder.resolve("own"), folder.resolve("copied"));
+        for (String name : List.of("own", "copied", "missing")) {
+            FileIdentityStore store = new FileIdentityStore(folder.resolve(name), false);
+            store.raiseFormat();
+
+            assertThat(store.load().orElse(null)).isEqualTo(name.equals("missing") ? null : IDENTITY);
+            assertThat(store.isCopy()).isEqualTo(name.equals("copied"));
+            assertThatThrownBy(new DurableFile(folder.resolve(name), 3)::read).hasMessageContaining("format 4");
+        }
     }
 
     @Test

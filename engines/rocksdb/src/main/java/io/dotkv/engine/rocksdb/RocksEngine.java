@@ -1,5 +1,6 @@
 package io.dotkv.engine.rocksdb;
 
+import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.Holder;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -22,20 +24,20 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The RocksDB engine. It uses one column family, so that one write-ahead log makes every batch atomic. Recovery stops
- * at the first damaged record of the log, so the recovered state is a prefix of what was written.
+ * RocksDB as an engine, with one column family. It is made for the checkpoints of a journal in front of it: a large
+ * sorted batch becomes a table file at once, and its own write-ahead log and memtables are small.
  */
 public final class RocksEngine implements Engine {
     static final String NAME = "rocksdb";
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
     private static final long CLOSE_MILLIS = 10_000;
+    private static final String NEXT_TABLE = "next-table.tmp";
 
     private final RocksResources resources;
     private final RocksDB db;
@@ -117,16 +119,28 @@ public final class RocksEngine implements Engine {
 
     @Override
     public byte @Nullable [] getCached(byte[] key) {
-        return call("read", () -> {
-            try {
-                return db.get(cachedOnly, key);
-            } catch (RocksDBException e) {
-                if (RocksFailures.codeOf(e) == Status.Code.Incomplete) {
-                    return NOT_CACHED;
-                }
-                throw e;
+        // Unlike a get, this tells a miss without an exception.
+        Holder<byte[]> found = new Holder<>();
+        if (!call("read", () -> db.keyMayExist(cachedOnly, key, found))) {
+            return null;
+        }
+        byte[] value = found.getValue();
+        if (value == null) {
+            return NOT_CACHED;
+        }
+        // An index that is not in the cache looks like an empty value.
+        return value.length > 0 ? value : call("read", () -> getCachedExactly(key));
+    }
+
+    private byte @Nullable [] getCachedExactly(byte[] key) throws RocksDBException {
+        try {
+            return db.get(cachedOnly, key);
+        } catch (RocksDBException e) {
+            if (RocksFailures.codeOf(e) == Status.Code.Incomplete) {
+                return NOT_CACHED;
             }
-        });
+            throw e;
+        }
     }
 
     @Override
@@ -146,12 +160,30 @@ public final class RocksEngine implements Engine {
     @Override
     public void write(Batch batch, boolean sync) {
         var _ = call("write", () -> {
-            try (WriteBatch whole = RocksBatch.of(batch)) {
-                db.write(sync ? synced : unsynced, whole);
-                space.freed(batch.freedBytes());
-                return true;
+            if (!batch.isSorted() || mark.isSet() || !writeSorted(batch)) {
+                try (RocksBatch whole = new RocksBatch()) {
+                    batch.applyTo(whole);
+                    db.write(sync ? synced : unsynced, whole.batch());
+                }
             }
+            space.freed(batch.freedBytes());
+            return true;
         });
+    }
+
+    /** False when it has met damage: an ingestion reads other files to find its level, and a plain write reads none. */
+    private synchronized boolean writeSorted(Batch batch) throws RocksDBException {
+        try (SortedWrite write = new SortedWrite(this, resources.options(), directory.resolve(NEXT_TABLE))) {
+            batch.applyTo(write);
+            write.commit(db, synced);
+            return true;
+        } catch (RocksDBException e) {
+            if (!RocksFailures.isDamage(e)) {
+                throw e;
+            }
+            var _ = mark.noted(RocksFailures.of("cannot write in " + directory, e));
+            return false;
+        }
     }
 
     @Override
@@ -218,7 +250,9 @@ public final class RocksEngine implements Engine {
     @Override
     public long diskBytes() {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
+            return files.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
         } catch (IOException e) {
             throw new EngineException("cannot list " + directory, e);
         }
@@ -261,7 +295,10 @@ public final class RocksEngine implements Engine {
             }
             try (Checkpoint checkpoint = Checkpoint.create(db)) {
                 checkpoint.createCheckpoint(copy.toString());
+                EngineStack.copyFiles(directory, copy);
                 return "a copy of all data as it was is kept in " + copy + " until somebody deletes it";
+            } catch (IOException e) {
+                throw new EngineException("cannot keep a copy in " + copy + ": " + e.getMessage(), e);
             }
         });
     }

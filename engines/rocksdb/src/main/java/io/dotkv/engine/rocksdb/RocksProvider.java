@@ -1,14 +1,22 @@
 package io.dotkv.engine.rocksdb;
 
+import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.disk.SystemDisk;
+import io.dotkv.engine.journal.table.KeyHash;
+import io.dotkv.engine.rocksdb.cache.RowCache;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Optional;
 
-/** Provides the {@link RocksEngine}. */
+/** Provides the {@link RocksEngine}, behind a row cache, event files and journals. */
 public final class RocksProvider implements EngineProvider {
+    private static final int ROW_CACHE_SHARE = 2;
+
     @Override
     public String name() {
         return RocksEngine.NAME;
@@ -21,11 +29,28 @@ public final class RocksProvider implements EngineProvider {
 
     @Override
     public Engine open(EngineSettings settings) {
-        return RocksEngine.open(settings);
+        long rowBytes = settings.blockCacheBytes() / ROW_CACHE_SHARE;
+        long blockBytes = settings.blockCacheBytes() - rowBytes - EngineStack.filterBytes(settings);
+        // First, since a rebuild replaces the whole folder.
+        Engine rocks = RocksEngine.open(settings.withBlockCacheBytes(blockBytes));
+        SystemDisk place;
+        try {
+            place = SystemDisk.lock(settings.directory());
+        } catch (EngineException e) {
+            rocks.close();
+            throw e;
+        }
+        return EngineStack.open(
+                new RowCache(rocks, rowBytes, new KeyHash(new SecureRandom().nextLong())), place, settings);
     }
 
     @Override
     public Optional<Engine> openExisting(Path place) {
-        return Files.exists(place.resolve("CURRENT")) ? Optional.of(open(EngineSettings.in(place))) : Optional.empty();
+        if (!Files.exists(place.resolve("CURRENT"))) {
+            return Optional.empty();
+        }
+        // Only the start of a node migrates the data of an earlier release, which it then keeps out.
+        EngineSettings settings = EngineSettings.in(place);
+        return Optional.of(EngineStack.isIn(place) ? open(settings) : RocksEngine.open(settings));
     }
 }

@@ -2,6 +2,7 @@ package io.dotkv.engine.rocksdb;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.io.IOException;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the readable data of a damaged database into a new one, partition by partition, and replaces the old one by
  * it. A partition of which any piece is unreadable is left out as a whole: under its clock, what is missing would pass
- * for deleted. It is marked so that it begins as a new replica without a vote.
+ * for deleted. It is marked so that it begins as a new replica without a vote; journal and event files, which are
+ * copied too, go by that mark as well.
  *
  * <p>The old files are only read, and kept. The new ones count from the moment in which their folder has its name;
  * whatever comes in between is done again by the next start, which still finds the mark.
@@ -57,6 +59,7 @@ final class RocksRebuild {
             try (RocksDB from = RocksDB.openReadOnly(options, directory.toString())) {
                 copyFrom(from);
             }
+            EngineStack.copyFiles(directory, rebuilt);
             Path aside = aside();
             syncParent();
             Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);

@@ -11,11 +11,9 @@ import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
-import org.rocksdb.WriteBufferManager;
 
 /** The native objects of an open database. They are closed after it. */
-record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBufferManager writeBuffers)
-        implements AutoCloseable {
+record RocksResources(Options options, BloomFilter filter, Cache cache) implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int LEVEL_SIZE_FACTOR = 4;
     /** So much of a memtable for a filter of its keys: a search for a key that is not there then costs no walk. */
@@ -26,17 +24,17 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
 
     private static final int MAX_SHARD_BITS = 6;
 
+    /** Nearly all data goes past the memtables, in files that are ingested. */
+    private static final long MAX_MEMTABLE_BYTES = 4 << 20;
+
     /** Data that is read once, as by a scan, does not displace filters and indexes from this share of the cache. */
     private static final double HIGH_PRIORITY_SHARE = 0.5;
 
     static RocksResources of(EngineSettings settings) {
-        // Memtables are charged to the cache, so that one number bounds both; it must have room for them beside the
-        // blocks.
-        long cacheBytes = settings.blockCacheBytes() + settings.memtableBytes();
+        long cacheBytes = settings.blockCacheBytes();
         int shardBits = LongMath.log2(Math.max(1, cacheBytes / MIN_SHARD_BYTES), RoundingMode.FLOOR);
         Cache cache = new LRUCache(cacheBytes, Math.min(shardBits, MAX_SHARD_BITS), false, HIGH_PRIORITY_SHARE);
         BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
-        WriteBufferManager writeBuffers = new WriteBufferManager(settings.memtableBytes(), cache);
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setFilterPolicy(filter)
@@ -51,10 +49,9 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
         Options options = new Options()
                 .setCreateIfMissing(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-                .setWriteBufferManager(writeBuffers)
                 // Two memtables at the most: one that is written to and one that is flushed. With both full, writes
                 // wait.
-                .setWriteBufferSize(settings.memtableBytes() / 2)
+                .setWriteBufferSize(Math.min(settings.memtableBytes() / 2, MAX_MEMTABLE_BYTES))
                 .setMaxWriteBufferNumber(2)
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE)
                 .setMemtableWholeKeyFiltering(true)
@@ -72,7 +69,7 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
                 .setLevel0SlowdownWritesTrigger(24)
                 .setLevel0StopWritesTrigger(36)
                 .setTableFormatConfig(table);
-        return new RocksResources(options, filter, cache, writeBuffers);
+        return new RocksResources(options, filter, cache);
     }
 
     /** RocksDB limits one compaction to 25 files of the target size. */
@@ -91,7 +88,6 @@ record RocksResources(Options options, BloomFilter filter, Cache cache, WriteBuf
     @Override
     public void close() {
         options.close();
-        writeBuffers.close();
         filter.close();
         cache.close();
     }

@@ -1,12 +1,10 @@
 package io.dotkv.engine.rocksdb;
 
-import static io.dotkv.storage.api.engine.EngineStatistic.counter;
 import static io.dotkv.storage.api.engine.EngineStatistic.gauge;
 import static io.dotkv.storage.api.engine.EngineStatistic.gauges;
 
 import io.dotkv.storage.api.engine.EngineStatistic;
 import java.util.List;
-import java.util.Objects;
 import org.rocksdb.LevelMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -19,8 +17,6 @@ final class RocksStatistics {
 
     static List<EngineStatistic> of(RocksDB db) throws RocksDBException {
         List<LevelMetaData> levels = db.getColumnFamilyMetaData().levels();
-        String stallMicros =
-                Objects.requireNonNull(db.getMapProperty("rocksdb.dbstats").get("db.user_write_stall_micros"));
         return List.of(
                 gauges(
                         "dotkv.engine.level.files",
@@ -39,13 +35,8 @@ final class RocksStatistics {
                         "By",
                         "Estimate of what compactions have to rewrite.",
                         number(db, "estimate-pending-compaction-bytes")),
-                counter(
-                        "dotkv.engine.stall",
-                        "s",
-                        "Time for which writes were delayed or stopped.",
-                        Long.parseLong(stallMicros) / 1e6),
                 gauge(
-                        "dotkv.engine.memtable.size",
+                        EngineStatistic.MEMTABLE_SIZE,
                         "By",
                         "Size of the memtables.",
                         number(db, "cur-size-all-mem-tables")),

@@ -1,7 +1,7 @@
 package io.dotkv.storage.grpc;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.dotkv.engine.rocksdb.RocksEngine;
+import io.dotkv.engine.rocksdb.RocksProvider;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -50,7 +50,7 @@ final class EqualReplicasBenchmark {
         int partitions = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 256;
         int pulls = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 2000;
         LocalStorage storage = new LocalStorage(
-                RocksEngine.open(EngineSettings.in(Files.createTempDirectory("equal-replicas"))),
+                new RocksProvider().open(EngineSettings.in(Files.createTempDirectory("equal-replicas"))),
                 new MemoryIdentityStore(),
                 StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
                 new StoragePorts(new SystemClock(), new SeededRandom(1), "boot", new ThreadWorkers(), failure -> {}));

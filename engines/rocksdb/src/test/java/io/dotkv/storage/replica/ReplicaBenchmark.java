@@ -1,7 +1,7 @@
 package io.dotkv.storage.replica;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.dotkv.engine.rocksdb.RocksEngine;
+import io.dotkv.engine.rocksdb.RocksProvider;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -45,12 +45,12 @@ final class ReplicaBenchmark {
 
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private final SeededRandom random = new SeededRandom(1);
-    private final RocksEngine engine;
+    private final Engine engine;
     private final List<Replica> replicas = new ArrayList<>();
     private final long[][] counters = new long[PARTITIONS][4];
 
     private ReplicaBenchmark() throws Exception {
-        engine = RocksEngine.open(EngineSettings.in(Files.createTempDirectory("replica")));
+        engine = new RocksProvider().open(EngineSettings.in(Files.createTempDirectory("replica")));
         Engine.Batch batch = new Engine.Batch();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             replicas.add(new ReplicaStart(

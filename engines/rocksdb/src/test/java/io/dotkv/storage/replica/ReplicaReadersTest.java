@@ -3,7 +3,7 @@ package io.dotkv.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.engine.rocksdb.RocksEngine;
+import io.dotkv.engine.rocksdb.RocksProvider;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -56,7 +56,7 @@ class ReplicaReadersTest {
     @MethodSource("changes")
     void everyReadPairsARowWithTheClockThatBelongsToIt(Staging change) throws Exception {
         hammer(new MemoryEngine(), 20_000, change);
-        try (Engine engine = RocksEngine.open(EngineSettings.in(folder.resolve("engine")))) {
+        try (Engine engine = new RocksProvider().open(EngineSettings.in(folder.resolve("engine")))) {
             hammer(engine, 5_000, change);
         }
     }

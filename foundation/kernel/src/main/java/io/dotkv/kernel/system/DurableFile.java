@@ -33,6 +33,7 @@ public final class DurableFile {
     private static final int MAX_BYTES = 64 * 1024 * 1024;
 
     private final Path path;
+    private final int oldestVersion;
     private final int formatVersion;
 
     /**
@@ -40,7 +41,13 @@ public final class DurableFile {
      * @param formatVersion the version of the content's format that this program reads and writes
      */
     public DurableFile(Path path, int formatVersion) {
+        this(path, formatVersion, formatVersion);
+    }
+
+    /** One that also reads the versions from an older one on, in which the content has the same form. */
+    public DurableFile(Path path, int oldestVersion, int formatVersion) {
         this.path = path;
+        this.oldestVersion = oldestVersion;
         this.formatVersion = formatVersion;
     }
 
@@ -50,7 +57,7 @@ public final class DurableFile {
      * @param isCopy whether this is not the file that was written last, but a copy of some file that was written once.
      *     Never so where the file system does not number its files
      */
-    public record Content(Bytes bytes, boolean isCopy) {}
+    public record Content(Bytes bytes, boolean isCopy, int version) {}
 
     /** The bytes of the {@link #content}. */
     public Optional<byte[]> read() throws IOException {
@@ -79,13 +86,13 @@ public final class DurableFile {
                 throw new IOException("The file " + path + " has the newer format " + version
                         + ", and this program knows format " + formatVersion + ". " + NewerFormatException.ADVICE);
             }
-            if (version < formatVersion) {
+            if (version < oldestVersion) {
                 throw new IOException(
                         "The file " + path + " is of format " + version + ", and this program knows format "
                                 + formatVersion + ". Start the version of DotKV that wrote it.");
             }
             boolean isCopy = !new Birth(reader.readLong(), reader.readLong()).isOf(path);
-            return Optional.of(new Content(Bytes.wrap(reader.readRaw(reader.remaining())), isCopy));
+            return Optional.of(new Content(Bytes.wrap(reader.readRaw(reader.remaining())), isCopy, version));
         } catch (MalformedException e) {
             throw damaged(String.valueOf(e.getMessage()));
         }
@@ -98,6 +105,9 @@ public final class DurableFile {
      * @param nanos when it was made, in nanoseconds since 1970; 0 where that is not known
      */
     private record Birth(long number, long nanos) {
+        /** That of no file. */
+        static final Birth OF_ANOTHER = new Birth(-1, 0);
+
         private static final FileTime LONG_AGO = FileTime.fromMillis(0);
 
         static Birth of(Path fresh) throws IOException {
@@ -140,8 +150,23 @@ public final class DurableFile {
                 + "data folder away, and the node starts empty under its name and is refilled.");
     }
 
+    /**
+     * Gives the file the present version, so that older programs refuse it. A copy stays a copy. A file that is missing
+     * is made, with no bytes.
+     */
+    public void raiseVersion() throws IOException {
+        Content found = content().orElse(new Content(Bytes.EMPTY, false, 0));
+        if (found.version < formatVersion) {
+            write(found.bytes.array(), found.isCopy);
+        }
+    }
+
     /** Replaces the content; it is on disk when this returns. */
     public void write(byte[] content) throws IOException {
+        write(content, false);
+    }
+
+    private void write(byte[] content, boolean isCopy) throws IOException {
         Path folder = Objects.requireNonNull(path.toAbsolutePath().getParent());
         PrivateFiles.createFolders(folder);
         Path fresh = path.resolveSibling(path.getFileName() + ".new");
@@ -150,7 +175,7 @@ public final class DurableFile {
             ByteWriter writer = new ByteWriter(content.length + FRAME_BYTES);
             writer.writeInt(MAGIC);
             writer.writeInt(formatVersion);
-            Birth birth = Birth.of(fresh);
+            Birth birth = isCopy ? Birth.OF_ANOTHER : Birth.of(fresh);
             writer.writeLong(birth.number);
             writer.writeLong(birth.nanos);
             writer.writeRaw(content);

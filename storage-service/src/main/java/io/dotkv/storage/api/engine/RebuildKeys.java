@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
  */
 public class RebuildKeys {
     protected static final int HEADER = 3;
+    protected static final byte ROW = 1;
     protected static final byte CATCHING_UP = 6;
     private static final byte REPLICA = 7;
     private static final byte FIRST_OF_STORAGE = (byte) 0xf0;
@@ -83,6 +84,11 @@ public class RebuildKeys {
     /** Whether keys with this {@linkplain #prefixOf prefix} belong to a partition, or to the storage as a whole. */
     public static boolean isOfPartition(int prefix) {
         return prefix < (0xffff00 | Byte.toUnsignedInt(FIRST_OF_STORAGE));
+    }
+
+    /** Whether a key is that of a row. */
+    public static boolean isOfRow(byte[] key) {
+        return key.length >= HEADER && key[HEADER - 1] == ROW;
     }
 
     /** Whether a key is that of a {@link #replica}. */

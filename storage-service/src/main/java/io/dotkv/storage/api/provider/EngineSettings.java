@@ -6,7 +6,7 @@ import java.nio.file.Path;
  * What an engine is opened with. An engine ignores what it has no use for.
  *
  * @param directory where its files are; made when it is missing
- * @param blockCacheBytes memory for blocks, indexes and filters; more saves disk reads. Default 64 MiB
+ * @param blockCacheBytes memory for rows, blocks, indexes and filters; more saves disk reads. Default 64 MiB
  * @param memtableBytes memory for writes not yet in a file, all tables together; more makes fewer, larger files and a
  *     longer log to replay at start. Default 64 MiB
  * @param maxOpenFiles how many of its files it keeps open at a time; more saves opening them. Default 512
@@ -33,6 +33,10 @@ public record EngineSettings(
     /** With the default numbers of open files and shards. */
     public EngineSettings(Path directory, long blockCacheBytes, long memtableBytes, Compression compression) {
         this(directory, blockCacheBytes, memtableBytes, MAX_OPEN_FILES, compression, 1);
+    }
+
+    public EngineSettings withBlockCacheBytes(long bytes) {
+        return new EngineSettings(directory, bytes, memtableBytes, maxOpenFiles, compression, shards);
     }
 
     public EngineSettings withShards(int count) {

@@ -40,7 +40,7 @@ import java.util.Optional;
  * </pre>
  */
 public final class EngineKeys extends RebuildKeys {
-    private static final byte ROW = 1;
+
     private static final byte LOG = 2;
     private static final byte CLOCK = 3;
     private static final byte PRUNED = 4;

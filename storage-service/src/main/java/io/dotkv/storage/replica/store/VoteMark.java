@@ -36,6 +36,11 @@ public final class VoteMark {
         return Arrays.equals(found, LEFT_OUT);
     }
 
+    /** Whether the journal of the replica was found damaged or missing at this start. */
+    public boolean hasLostJournal() {
+        return Arrays.equals(found, RebuildKeys.lostJournal());
+    }
+
     /** Whether the replica began empty and has not caught up since: all that it has was fetched from others. */
     public boolean isFetched() {
         return fresh || isLeftOut() || Arrays.equals(found, FETCHED);

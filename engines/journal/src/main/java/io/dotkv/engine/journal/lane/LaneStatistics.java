@@ -20,7 +20,7 @@ final class LaneStatistics {
                 .plus(EngineStatistic.CACHE_LIMIT, budget.limitBytes())
                 .plus(EngineStatistic.MEMTABLE_SIZE, tableBytes)));
         if (all.stream().noneMatch(each -> each.name().equals(EngineStatistic.MEMTABLE_SIZE))) {
-            all.add(gauge(EngineStatistic.MEMTABLE_SIZE, "By", "Size of the memtables.", (double) tableBytes));
+            all.add(gauge("dotkv.engine.memtable.size", "By", "Size of the memtables.", (double) tableBytes));
         }
         all.add(counter(
                 "dotkv.engine.stall",

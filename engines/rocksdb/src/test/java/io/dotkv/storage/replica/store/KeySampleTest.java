@@ -3,7 +3,7 @@ package io.dotkv.storage.replica.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.dotkv.engine.rocksdb.RocksEngine;
+import io.dotkv.engine.rocksdb.RocksProvider;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -32,7 +32,7 @@ class KeySampleTest {
 
     /** Of these keys in a file. */
     private KeySample sample(int partitions, List<Key> keys, int valueBytes) {
-        try (Engine engine = RocksEngine.open(settings)) {
+        try (Engine engine = new RocksProvider().open(settings)) {
             Engine.Batch batch = new Engine.Batch();
             for (Key key : keys) {
                 byte[] value = new byte[valueBytes];
@@ -41,7 +41,7 @@ class KeySampleTest {
             }
             engine.write(batch, false);
         }
-        try (Engine engine = RocksEngine.open(settings)) {
+        try (Engine engine = new RocksProvider().open(settings)) {
             return KeySample.of(
                     engine,
                     IntStream.range(0, partitions).mapToObj(PartitionId::new).toList());

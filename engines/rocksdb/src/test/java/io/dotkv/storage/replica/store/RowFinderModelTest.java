@@ -2,7 +2,7 @@ package io.dotkv.storage.replica.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.engine.rocksdb.RocksEngine;
+import io.dotkv.engine.rocksdb.RocksProvider;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -37,7 +37,8 @@ class RowFinderModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void scansMatchTheModel(boolean onDisk, @TempDir Path folder) {
-        try (Engine engine = onDisk ? RocksEngine.open(EngineSettings.in(folder.resolve("db"))) : new MemoryEngine()) {
+        try (Engine engine =
+                onDisk ? new RocksProvider().open(EngineSettings.in(folder.resolve("db"))) : new MemoryEngine()) {
             List<List<Key>> partitions = List.of(keys(60), keys(0), keys(3), keys(200));
             for (int number = 0; number < partitions.size(); number++) {
                 put(engine, number, partitions.get(number));

@@ -1,0 +1,181 @@
+package io.dotkv.engine.rocksdb.cache;
+
+import io.dotkv.engine.journal.table.KeyHash;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineStatistic;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.RebuildKeys;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows that were read or written last, in front of an engine. Cursors and snapshots go past it.
+ *
+ * <p>It is never stale. A version counts the writes twice, so it is odd during one. The rows of a write enter the cache
+ * while the engine behind collects the batch, with the version that follows the write: until then readers ignore them,
+ * and ask that engine. A row that was read from there is kept only if no write has run since before the read.
+ *
+ * <p>Any thread. A reader never waits: it leaves the cache as it is when another thread is changing it.
+ */
+public final class RowCache extends ForwardingEngine {
+    private final Engine behind;
+    private final long limitBytes;
+    private final KeyHash hash;
+    private final RowRing ring;
+    private final Lock changing = new ReentrantLock();
+    private final Object writing = new Object();
+    private volatile long version;
+
+    /** Guarded by {@link #changing}. */
+    private boolean closed;
+
+    /** @param behind takes all changes of a batch before it shows any; is closed with the cache */
+    public RowCache(Engine behind, long limitBytes, KeyHash hash) {
+        super(behind);
+        this.behind = behind;
+        this.limitBytes = limitBytes;
+        this.hash = hash;
+        this.ring = new RowRing(limitBytes);
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        return RebuildKeys.isOfRow(key) ? getRow(key, true) : behind.get(key);
+    }
+
+    @Override
+    public byte @Nullable [] getCached(byte[] key) {
+        return RebuildKeys.isOfRow(key) ? getRow(key, false) : behind.getCached(key);
+    }
+
+    private byte @Nullable [] getRow(byte[] key, boolean mayRead) {
+        long before = version;
+        int code = hash.of(key);
+        try {
+            long position = ring.find(code);
+            byte[] kept = position == RowRing.NONE ? null : ring.read(position, key, before);
+            if (kept != null) {
+                // A row that is in use gets another round.
+                if (ring.isOld(position)) {
+                    keep(code, key, kept, before);
+                }
+                return kept;
+            }
+        } catch (IllegalStateException closedMeanwhile) {
+            // The engine behind says so.
+        }
+        byte[] value = mayRead ? behind.get(key) : behind.getCached(key);
+        if (value != null && !Engine.isNotCached(value)) {
+            keep(code, key, value, before);
+        }
+        return value;
+    }
+
+    private void keep(int code, byte[] key, byte[] value, long before) {
+        if (before % 2 == 0 && changing.tryLock()) {
+            try {
+                if (version == before && !closed) {
+                    // As the lowest version, it never overwrites an entry that readers may be copying.
+                    ring.put(code, key, value, 0);
+                }
+            } finally {
+                changing.unlock();
+            }
+        }
+    }
+
+    @Override
+    public void write(Batch batch, boolean sync) {
+        synchronized (writing) {
+            long after = version + 2;
+            version = after - 1;
+            boolean isWritten = false;
+            try {
+                behind.write(noting(batch, after), sync);
+                isWritten = true;
+            } finally {
+                if (!isWritten) {
+                    change(ring::clear);
+                }
+                version = after;
+            }
+        }
+    }
+
+    private Batch noting(Batch batch, long after) {
+        Batch noting;
+        if (batch.isSorted()) {
+            noting = Batch.sorted(changes -> batch.applyTo(new Noted(changes, after)));
+        } else {
+            noting = new Batch();
+            batch.applyTo(new Noted(noting, after));
+        }
+        noting.frees(batch.freedBytes());
+        return noting;
+    }
+
+    /** Changes the cache, and passes each change on. */
+    private final class Noted implements Changes {
+        private final Changes next;
+        private final long after;
+
+        Noted(Changes next, long after) {
+            this.next = next;
+            this.after = after;
+        }
+
+        @Override
+        public void put(byte[] key, byte[] value) {
+            if (RebuildKeys.isOfRow(key)) {
+                change(() -> ring.put(hash.of(key), key, value, after));
+            }
+            next.put(key, value);
+        }
+
+        @Override
+        public void delete(byte[] key) {
+            if (RebuildKeys.isOfRow(key)) {
+                change(() -> ring.remove(hash.of(key)));
+            }
+            next.delete(key);
+        }
+
+        @Override
+        public void deleteRange(byte[] from, byte[] to) {
+            if (RebuildKeys.isOfRow(from) || RebuildKeys.prefixOf(from) != RebuildKeys.prefixOf(to)) {
+                change(ring::clear);
+            }
+            next.deleteRange(from, to);
+        }
+    }
+
+    private void change(Runnable change) {
+        changing.lock();
+        try {
+            if (!closed) {
+                change.run();
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    @Override
+    public List<EngineStatistic> statistics() {
+        return behind.statistics().stream()
+                .map(each -> each.plus(EngineStatistic.CACHE_SIZE, ring.sizeBytes())
+                        .plus(EngineStatistic.CACHE_LIMIT, limitBytes))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        behind.close();
+        change(() -> {
+            closed = true;
+            ring.close();
+        });
+    }
+}

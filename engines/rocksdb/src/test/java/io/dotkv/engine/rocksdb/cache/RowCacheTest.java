@@ -1,0 +1,151 @@
+package io.dotkv.engine.rocksdb.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dotkv.engine.journal.table.KeyHash;
+import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineContract;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.MemoryEngine;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class RowCacheTest extends EngineContract {
+    private final MemoryEngine stored = new MemoryEngine();
+    private final Behind behind = new Behind();
+
+    @AutoClose
+    private final RowCache cache = new RowCache(behind, 1200 << 10, new KeyHash(1));
+
+    private final class Behind extends ForwardingEngine {
+        int reads;
+        Runnable afterRead = () -> {};
+        Runnable beforeShowing = () -> {};
+
+        Behind() {
+            super(stored);
+        }
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            reads++;
+            byte[] value = super.get(key);
+            afterRead.run();
+            return value;
+        }
+
+        @Override
+        public void write(Batch batch, boolean sync) {
+            Batch collected = new Batch();
+            batch.applyTo(collected);
+            beforeShowing.run();
+            super.write(collected, sync);
+        }
+    }
+
+    @Override
+    protected Engine open() {
+        return cache;
+    }
+
+    private static byte[] row(int number) {
+        return new byte[] {0, (byte) (number % 2), 1, (byte) (number >> 8), (byte) number};
+    }
+
+    private void put(int number, byte[] value) {
+        cache.write(Engine.Batch.sorted(changes -> changes.put(row(number), value)), true);
+    }
+
+    @Test
+    void rowsThatWereReadOrWrittenAreNotReadAgain() {
+        write(stored, batch -> batch.put(row(1), value("read")));
+        put(2, value("written"));
+        for (int round = 0; round < 3; round++) {
+            assertThat(cache.get(row(1))).isEqualTo(value("read"));
+            assertThat(cache.get(row(2))).isEqualTo(value("written"));
+        }
+        assertThat(behind.reads).isOne();
+    }
+
+    @Test
+    void aRowInUseStaysWhileOthersPassThrough() {
+        put(0, new byte[1000]);
+        for (int number = 1; number < 3_000; number++) {
+            put(number, new byte[1000]);
+            assertThat(cache.get(row(0))).hasSize(1000);
+        }
+        assertThat(behind.reads).isZero();
+        assertThat(cache.get(row(1))).hasSize(1000);
+        assertThat(behind.reads).isOne();
+    }
+
+    @Test
+    void aReadThatAWriteOvertakesLeavesNothing() {
+        write(stored, batch -> batch.put(row(1), value("old")));
+        behind.afterRead = () -> write(cache, batch -> batch.delete(row(1)));
+        assertThat(cache.get(row(1))).isEqualTo(value("old"));
+        assertThat(cache.get(row(1))).isNull();
+    }
+
+    @Test
+    void aWriteIsNotSeenBeforeItIsDoneNorAfterItHasFailed() {
+        put(1, value("old"));
+        behind.beforeShowing = () -> assertThat(cache.get(row(1))).isEqualTo(value("old"));
+        put(1, value("new"));
+        assertThat(cache.get(row(1))).isEqualTo(value("new"));
+
+        behind.beforeShowing = () -> {
+            throw new EngineException("no space left");
+        };
+        assertThatThrownBy(() -> put(1, value("bad"))).hasMessage("no space left");
+        assertThat(cache.get(row(1))).isEqualTo(value("new"));
+    }
+
+    @Test
+    void afterAnyChangesItAnswersAsTheEngineBehind() {
+        Seeds.run(Soak.size(2_000, 1_000_000), random -> {
+            byte[] value = new byte[random.nextInt(random.nextInt(4) == 0 ? 80_000 : 40)];
+            Arrays.fill(value, (byte) random.nextInt(256));
+            int number = random.nextInt(60);
+            switch (random.nextInt(40)) {
+                case 0 -> write(cache, batch -> batch.deleteRange(row(number), row(number + 10)));
+                case 1, 2, 3, 4 -> write(cache, batch -> batch.delete(row(number)));
+                default -> put(number, value);
+            }
+            byte[] probe = row(random.nextInt(60));
+            assertThat(Arrays.equals(cache.get(probe), stored.get(probe))).isTrue();
+        });
+    }
+
+    /** A value is one number, repeated. Some are overwritten in place, and some make the ring turn. */
+    @Test
+    void aReaderSeesNoTornOrOlderValueBesideAWriter() {
+        put(1, new byte[4000]);
+        Runnable count = () -> {
+            for (int round = 1; round < Soak.size(20_000, 5_000_000); round++) {
+                ByteBuffer value = ByteBuffer.allocate(round % 4 == 0 ? 8000 : 4000);
+                while (value.hasRemaining()) {
+                    value.putInt(round);
+                }
+                put(1, value.array());
+            }
+        };
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                count, work -> Thread.ofPlatform().daemon().start(work));
+        for (int seen = 0; !writer.isDone(); ) {
+            ByteBuffer value = ByteBuffer.wrap(Objects.requireNonNull(cache.get(row(1))));
+            assertThat(value.getInt(0)).isGreaterThanOrEqualTo(seen).isEqualTo(value.getInt(value.limit() - 4));
+            seen = value.getInt(0);
+        }
+        writer.join();
+    }
+}
