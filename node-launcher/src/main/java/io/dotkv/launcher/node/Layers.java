@@ -169,7 +169,7 @@ final class Layers {
                 identity,
                 settings.storageSettings(),
                 Ports.machineBoot(),
-                new ThreadWorkers());
+                new ThreadWorkers(ports.loops()::current, ports.loops()::one));
         metrics.observeStorage(storage, storage::statistics, ConsumerGroup::statusOf);
         metrics.commits().ifPresent(storage::onCommit);
         offer(

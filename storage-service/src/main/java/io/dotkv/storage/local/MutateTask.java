@@ -155,6 +155,11 @@ final class MutateTask implements Task {
     }
 
     @Override
+    public boolean tellsWhenStaged() {
+        return !durableFirst;
+    }
+
+    @Override
     public void staged() {
         StampedWrite made = stamped;
         if (made != null && !durableFirst) {

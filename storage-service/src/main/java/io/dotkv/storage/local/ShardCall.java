@@ -65,6 +65,11 @@ final class ShardCall<T> implements Task {
     }
 
     @Override
+    public boolean tellsWhenStaged() {
+        return isEarly;
+    }
+
+    @Override
     public void staged() {
         if (isEarly) {
             durable();

@@ -4,6 +4,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.HybridClock;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.Engine;
@@ -14,11 +15,9 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +47,14 @@ public final class Shard {
     private final ShardDriver driver;
     private final HybridClock hybridClock;
     private final ShardMaintenance upkeep;
-    private final BlockingQueue<Task> queue;
-    private final AtomicLong queuedBytes = new AtomicLong();
+    private final TaskQueue queue;
     /** Taken from the queue and not begun: what one batch leaves is for the next. */
     private final List<Task> taken = new ArrayList<>(BATCH_TASKS);
 
-    private final List<Task> begun = new ArrayList<>(BATCH_TASKS);
     private final Set<Replica> changed = new LinkedHashSet<>();
+
+    /** The tasks of the present batch. Each batch has a list of its own, since its tasks may be told elsewhere. */
+    private List<Task> begun = List.of();
 
     /** Whether the last batch was written and not synced. */
     private boolean isLogAhead;
@@ -72,7 +72,7 @@ public final class Shard {
         this.driver = driver;
         this.hybridClock = new HybridClock(settings.maxClockAhead().toMillis());
         this.upkeep = new ShardMaintenance(clock);
-        this.queue = new ArrayBlockingQueue<>(settings.queueTasks());
+        this.queue = new TaskQueue(settings);
     }
 
     public void start() {
@@ -119,7 +119,7 @@ public final class Shard {
             task.refused(Refusal.Reason.ENGINE_FAILED, failure);
         } else if (stopping) {
             stop(task);
-        } else if (!enqueue(task)) {
+        } else if (!queue.offer(task)) {
             task.refused(Refusal.Reason.OVERLOADED, "too many requests are queued");
         } else {
             if (finished) {
@@ -127,17 +127,6 @@ public final class Shard {
             }
             driver.wake();
         }
-    }
-
-    /** Adds a task unless the queue is full. One that is larger than the bound is let in when nothing else waits. */
-    private boolean enqueue(Task task) {
-        long size = task.sizeBytes();
-        long waiting = queuedBytes.getAndAdd(size);
-        if ((waiting > 0 && waiting + size > settings.queueBytes()) || !queue.offer(task)) {
-            queuedBytes.addAndGet(-size);
-            return false;
-        }
-        return true;
     }
 
     private static void stop(Task task) {
@@ -151,7 +140,9 @@ public final class Shard {
 
     /** Takes note of the times in a delta of another replica. Tasks only. */
     public void observe(Delta delta) {
-        delta.leaves().forEach(leaf -> hybridClock.observe(leaf.time(), clock.wallMillis()));
+        for (Leaf leaf : delta.leaves()) {
+            hybridClock.observe(leaf.time(), clock.wallMillis());
+        }
     }
 
     public Clock clock() {
@@ -188,15 +179,17 @@ public final class Shard {
     public boolean compute() {
         if (taken.isEmpty()) {
             queue.drainTo(taken, BATCH_TASKS);
-            queuedBytes.addAndGet(-taken.stream().mapToLong(Task::sizeBytes).sum());
         }
+        begun = new ArrayList<>(taken.size());
         int next = 0;
         try {
             long staged = 0;
             while (next < taken.size() && staged < BATCH_BYTES) {
                 staged += stage(taken.get(next++));
             }
-            begun.forEach(Task::staged);
+            if (isAnyBegun(Task::tellsWhenStaged)) {
+                tellBegun(Task::staged);
+            }
         } catch (RuntimeException | Error e) {
             fail(e, taken.subList(next, taken.size()));
             next = taken.size();
@@ -220,16 +213,16 @@ public final class Shard {
     /** Writes what was computed, makes it durable, and answers. */
     public void commit() {
         try {
-            write(changed, begun.stream().anyMatch(Task::needsSync));
+            write(changed, isAnyBegun(Task::needsSync));
         } catch (RuntimeException | Error e) {
             fail(e, taken);
             taken.clear();
             return;
         }
-        begun.forEach(task -> end(task::durable));
+        tellBegun(Task::durable);
         onChange.run();
         onCommit.accept(begun.size());
-        begun.clear();
+        begun = List.of();
         changed.clear();
     }
 
@@ -238,9 +231,9 @@ public final class Shard {
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
         changed.forEach(Replica::failed);
-        begun.forEach(task -> end(() -> task.failed(String.valueOf(failure.getMessage()))));
-        notBegun.forEach(task -> end(() -> stop(task)));
-        begun.clear();
+        tellBegun(task -> task.failed(String.valueOf(failure.getMessage())));
+        tell(notBegun, Shard::stop);
+        begun = List.of();
         changed.clear();
     }
 
@@ -250,12 +243,33 @@ public final class Shard {
                 : new EngineException("unexpected error in the storage: " + e, e);
     }
 
-    /** Tells a task its end; one that cannot take it does not keep the others from theirs. */
-    private static void end(Runnable ending) {
-        try {
-            ending.run();
-        } catch (RuntimeException e) {
-            LOG.error("A response could not be delivered.", e);
+    private boolean isAnyBegun(Predicate<Task> test) {
+        for (Task task : begun) {
+            if (test.test(task)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A batch is handed to the driver as a whole. For a single task that would only add a hand-over. */
+    private void tellBegun(Consumer<Task> news) {
+        List<Task> tasks = begun;
+        if (tasks.size() > 1) {
+            driver.deliver(() -> tell(tasks, news));
+        } else {
+            tell(tasks, news);
+        }
+    }
+
+    /** A task that cannot take its news does not keep the others from theirs. */
+    private static void tell(List<Task> tasks, Consumer<Task> news) {
+        for (Task task : tasks) {
+            try {
+                news.accept(task);
+            } catch (RuntimeException e) {
+                LOG.error("A response could not be delivered.", e);
+            }
         }
     }
 
@@ -267,14 +281,14 @@ public final class Shard {
     private boolean write(Collection<Replica> written, boolean isPromised) {
         Engine.Batch batch = new Engine.Batch();
         List<Replica> flushed = new ArrayList<>(written.size());
+        boolean isSynced = isPromised && settings.sync();
         for (Replica replica : written) {
             if (replica.flush(batch)) {
                 flushed.add(replica);
+                isSynced |= replica.mustSync();
             }
         }
-        boolean isSynced = isPromised && settings.sync();
         if (!flushed.isEmpty()) {
-            isSynced |= flushed.stream().anyMatch(Replica::mustSync);
             engine.write(batch, isSynced);
             isLogAhead = !isSynced;
             flushed.forEach(Replica::written);
@@ -333,14 +347,14 @@ public final class Shard {
 
     private void end() {
         finished = true;
-        taken.forEach(task -> end(() -> stop(task)));
+        tell(taken, Shard::stop);
         taken.clear();
         abandonQueue();
     }
 
     private void abandonQueue() {
         List<Task> abandoned = new ArrayList<>();
-        queue.drainTo(abandoned);
-        abandoned.forEach(task -> end(() -> stop(task)));
+        queue.drainTo(abandoned, Integer.MAX_VALUE);
+        tell(abandoned, Shard::stop);
     }
 }

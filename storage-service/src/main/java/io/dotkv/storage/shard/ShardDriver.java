@@ -11,6 +11,14 @@ public interface ShardDriver {
     /** A task waits in the shard's queue. Any thread that may submit. */
     void wake();
 
+    /**
+     * Runs what tells the tasks of a batch their news, at once or on another thread, in the order of the calls. On the
+     * shard's thread.
+     */
+    default void deliver(Runnable news) {
+        news.run();
+    }
+
     /** The shard is stopping: lets it finish what is queued, and waits for that as long as is reasonable. */
     void stop();
 }

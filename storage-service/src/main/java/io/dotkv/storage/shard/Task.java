@@ -4,7 +4,12 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
 import org.jspecify.annotations.Nullable;
 
-/** A task that a shard runs on one of its replicas. Every task ends with exactly one of its three ends. */
+/**
+ * A task that a shard runs on one of its replicas. Every task ends with exactly one of its three ends.
+ *
+ * <p>{@link #stage} runs on the shard's thread. What follows it is called in order, but may be called later and on
+ * another thread, so it uses of the replica only what any thread may.
+ */
 public interface Task {
     /** About how much memory the task holds while it waits. */
     long sizeBytes();
@@ -22,7 +27,12 @@ public interface Task {
         return true;
     }
 
-    /** Everything staged in the same batch is computed and about to be written. */
+    /** Whether {@link #staged} has to be called. */
+    default boolean tellsWhenStaged() {
+        return false;
+    }
+
+    /** Everything staged in the same batch is computed, and is being written. */
     default void staged() {}
 
     /** The batch is durable. */

@@ -3,7 +3,6 @@ package io.dotkv.storage.shard;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
-import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** The task of a sampled request. It records the time in the queue, of computing its batch, and of writing it. */
@@ -20,7 +19,7 @@ final class TracedTask implements Task {
     }
 
     /** The task itself unless the current span is recorded. */
-    static Task of(Task task, Collection<Task> queue) {
+    static Task of(Task task, TaskQueue queue) {
         Span span = Span.current();
         return span.isRecording() ? new TracedTask(task, span, queue.size()) : task;
     }
@@ -48,6 +47,11 @@ final class TracedTask implements Task {
             phase.end();
         }
         return changed;
+    }
+
+    @Override
+    public boolean tellsWhenStaged() {
+        return true;
     }
 
     @Override

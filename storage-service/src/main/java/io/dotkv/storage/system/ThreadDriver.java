@@ -2,22 +2,38 @@ package io.dotkv.storage.system;
 
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a shard on its own daemon thread. */
+/**
+ * Runs a shard on its own daemon thread. Work crosses between it and the event loops in batches: a loop wakes the shard
+ * when its turn is over, and the shard gives a loop the news of a batch as one task.
+ */
 public final class ThreadDriver implements ShardDriver {
     private static final long STOP_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
     private final String name;
+    private final Supplier<Executor> endOfTurn;
+    private final Executor loop;
     private volatile @Nullable Thread thread;
-    /** Whether the thread waits or is about to: a busy one need not be woken, which is a system call. */
-    private volatile boolean idle;
 
-    /** @param name the thread's name */
-    public ThreadDriver(String name) {
+    /** Whether the thread waits or is about to, and nobody has set out to wake it, which is a system call. */
+    private final AtomicBoolean idle = new AtomicBoolean();
+
+    /**
+     * @param name the thread's name
+     * @param endOfTurn gives what runs a task when the calling thread has submitted all that it has at present
+     * @param loop runs the news of batches, in order
+     */
+    public ThreadDriver(String name, Supplier<Executor> endOfTurn, Executor loop) {
         this.name = name;
+        this.endOfTurn = endOfTurn;
+        this.loop = loop;
     }
 
     @Override
@@ -27,8 +43,21 @@ public final class ThreadDriver implements ShardDriver {
 
     @Override
     public void wake() {
-        if (idle) {
-            LockSupport.unpark(thread);
+        if (idle.get() && idle.compareAndSet(true, false)) {
+            runOn(endOfTurn.get(), () -> LockSupport.unpark(thread));
+        }
+    }
+
+    @Override
+    public void deliver(Runnable news) {
+        runOn(loop, news);
+    }
+
+    private static void runOn(Executor executor, Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            task.run();
         }
     }
 
@@ -38,11 +67,11 @@ public final class ThreadDriver implements ShardDriver {
                 if (shard.compute()) {
                     shard.commit();
                 } else {
-                    idle = true; // Before the last look for work, so that no wake-up is lost.
+                    idle.set(true); // Before the last look for work, so that no wake-up is lost.
                     if (!shard.hasWork() && !shard.isOver()) {
                         LockSupport.parkNanos(shard, shard.untilUpkeepNanos());
                     }
-                    idle = false;
+                    idle.set(false);
                 }
                 shard.upkeepIfDue();
             }

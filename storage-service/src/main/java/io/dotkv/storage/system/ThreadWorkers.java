@@ -5,8 +5,10 @@ import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.storage.ports.Workers;
 import io.dotkv.storage.shard.ShardDriver;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +23,26 @@ public final class ThreadWorkers implements Workers {
     private final ThreadScheduler timer = new ThreadScheduler(
             "dotkv-syncer", (thread, failure) -> LOG.error("unexpected error in the storage", failure));
 
+    private final Supplier<Executor> endOfTurn;
+    private final Supplier<Executor> loops;
+
+    /** For a process without event loops: a shard is woken at once, and tells its tasks on its own thread. */
+    public ThreadWorkers() {
+        this(() -> Runnable::run, () -> Runnable::run);
+    }
+
+    /**
+     * @param endOfTurn gives the event loop of the calling thread; for other threads, what runs a task at once
+     * @param loops gives an event loop for each shard
+     */
+    public ThreadWorkers(Supplier<Executor> endOfTurn, Supplier<Executor> loops) {
+        this.endOfTurn = endOfTurn;
+        this.loops = loops;
+    }
+
     @Override
     public ShardDriver shardDriver(String name) {
-        return new ThreadDriver(name);
+        return new ThreadDriver(name, endOfTurn, loops.get());
     }
 
     @Override

@@ -82,7 +82,7 @@ class ShardUpkeepTest {
                 new ShardSettings(true, 1000, 1000, Duration.ofMinutes(1)),
                 engineHealth,
                 new SystemClock(),
-                new ThreadDriver("shard under test"));
+                new ThreadDriver("shard under test", () -> Runnable::run, Runnable::run));
         shard.own(List.of(replica));
         shard.start();
         // Each second event replaces the one before, which comes later than all of them.
