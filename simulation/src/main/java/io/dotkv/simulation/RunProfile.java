@@ -168,7 +168,9 @@ public record RunProfile(
                         logRetention < 40 ? 1 : 64 << 10,
                         options.workload() == RunOptions.Workload.FEEDS
                                 ? history(shards == 3 ? 2_000 : 0)
-                                : Retention.NONE),
+                                : Retention.NONE,
+                        // So little that summaries of rows are forgotten.
+                        4 << 10),
                 Duration.ofSeconds(1),
                 1 << 20);
     }

@@ -120,7 +120,10 @@ record NodeSettings(
                 storage.durability(), Runtime.getRuntime().availableProcessors());
         KeyLimits limits =
                 usual.replicas().keyLimits().withSiblings(storage.maxSiblings()).withLeafBytes(maxKeyBytes());
-        return usual.with(usual.replicas().withKeyLimits(limits).with(storage.retention()))
+        return usual.with(usual.replicas()
+                        .withKeyLimits(limits)
+                        .with(storage.retention())
+                        .withSummaryBytes(memory.rowSummaryBytes()))
                 .with(usual.shards()
                         .withQueueBytes(
                                 memory.shardQueueBytes() / usual.threads().shards()));

@@ -12,9 +12,9 @@ import java.util.function.Function;
  * to other processes and the client through which a storage of another process or host is used. A caller cannot tell
  * which form it has.
  *
- * <p>Every call answers an {@link Outcome} and never blocks. Answers arrive on a thread of the storage: what is done
- * there must be short. A call whose deadline (monotonic nanoseconds of this process) has passed before it begins is
- * refused with {@link Refusal.Reason#EXPIRED}.
+ * <p>Every call answers an {@link Outcome} and never blocks. Answers arrive on a thread of the storage or an event
+ * loop: what is done there must be short. A call whose deadline (monotonic nanoseconds of this process) has passed
+ * before it begins is refused with {@link Refusal.Reason#EXPIRED}.
  */
 public interface Storage extends AutoCloseable {
 

@@ -126,6 +126,7 @@ final class AssignedReplicas {
                 continue;
             }
             replica.bootedIn(bootEpoch);
+            replica.shareMemory(state.held().size());
             replica.maintenance().peers().others(partition.peers());
             replica.maintenance().agreed(assignment.retirements(), state.actor());
             replica.catchUp().needs(opener.donors(partition));

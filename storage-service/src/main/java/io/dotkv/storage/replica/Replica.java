@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import com.google.common.math.IntMath;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -7,6 +8,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
@@ -39,6 +41,7 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RenewingPeers;
 import io.dotkv.storage.replica.store.RetiredActors;
+import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.SiblingCount;
 import io.dotkv.storage.replica.write.Staging;
@@ -154,6 +157,7 @@ public final class Replica {
             readers.show(ReplicaView.NOTHING);
             abandoned = true;
             clearable = true;
+            rows.staging().summaries().clear();
         }
         return abandoned;
     }
@@ -175,6 +179,7 @@ public final class Replica {
         if (rows.staging().isEmpty() && !abandoned) {
             abandoned = true;
             readers.show(present().withoutVote());
+            rows.staging().summaries().clear();
         }
         return abandoned;
     }
@@ -251,6 +256,14 @@ public final class Replica {
         return expiry;
     }
 
+    /**
+     * The storage holds so many replicas, which share the memory for summaries of rows. Another share empties them, so
+     * the count is rounded up to a power of two. Any thread.
+     */
+    public void shareMemory(int replicas) {
+        rows.staging().summaries().limit(settings.summaryBytes() / IntMath.ceilingPowerOfTwo(replicas));
+    }
+
     /** What happened with siblings here. Any thread. */
     public SiblingCount siblings() {
         return rows.siblings();
@@ -304,6 +317,19 @@ public final class Replica {
      * Assigns the actor's next dot to a put, or a delete without payload, and stages it.
      */
     public StampedWrite replace(
+            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
+            throws DamagedRowException {
+        boolean isPlain = write.payload().isPresent() && write.context().isEmpty() && !history.keeps(key);
+        RowSummary old = isPlain ? rows.plainPuts().summary(key) : null;
+        if (old == null) {
+            return replaceByJoin(own, time, key, write, name);
+        }
+        Leaf value = new Leaf(rows.next(own), Bytes.EMPTY, time, write.payload().get(), write.expiresMillis());
+        return rows.plainPuts().coordinate(key, value, old, name);
+    }
+
+    /** The same for any row. */
+    StampedWrite replaceByJoin(
             Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
             throws DamagedRowException {
         Row before = rows.row(key);

@@ -12,9 +12,13 @@ import io.dotkv.storage.api.feed.Retention;
  * @param pullBytes about how many bytes of rows a message of a pull has. Writes wait while one is applied. Default 64
  *     KiB
  * @param history which keys have a history, and for how long
+ * @param summaryBytes how much memory all replicas of a storage use to know rows without reading them. A row takes 29
+ *     bytes and its key. Default 256 KiB; a node takes it from its memory plan
  */
-public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes, Retention history) {
+public record ReplicaSettings(
+        KeyLimits keyLimits, long logRetention, int pullBytes, Retention history, long summaryBytes) {
     static final int PULL_BYTES = 64 << 10;
+    private static final long SUMMARY_BYTES = 256 << 10;
 
     /** With the usual size of messages. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention) {
@@ -23,7 +27,7 @@ public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBy
 
     /** Without history. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
-        this(keyLimits, logRetention, pullBytes, Retention.NONE);
+        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES);
     }
 
     public ReplicaSettings {
@@ -33,10 +37,14 @@ public record ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBy
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {
-        return new ReplicaSettings(limits, logRetention, pullBytes, history);
+        return new ReplicaSettings(limits, logRetention, pullBytes, history, summaryBytes);
     }
 
     public ReplicaSettings with(Retention other) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other);
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other, summaryBytes);
+    }
+
+    public ReplicaSettings withSummaryBytes(long bytes) {
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, bytes);
     }
 }

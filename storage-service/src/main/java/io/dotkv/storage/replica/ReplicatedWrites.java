@@ -58,6 +58,11 @@ public final class ReplicatedWrites {
      * @return as {@link #apply(Delta)}
      */
     public int apply(Delta delta, @Nullable WriteId name) throws DamagedRowException {
+        return name != null && rows.plainPuts().apply(delta, name) ? 1 : applyByJoin(delta, name);
+    }
+
+    /** The same for any delta. */
+    int applyByJoin(Delta delta, @Nullable WriteId name) throws DamagedRowException {
         if (name != null && retirement.areRetired(delta.events())) {
             return rows.writes().find(name).hasAll(delta.events()) ? 0 : -1;
         }

@@ -31,6 +31,7 @@ class StorageSettingsTest {
         ReplicaSettings replicas = DEFAULTS.replicas();
         assertThat(changed(replicas, replicas.withKeyLimits(new KeyLimits(1, 2, 3))))
                 .containsExactly("keyLimits");
+        assertThat(changed(replicas, replicas.withSummaryBytes(1))).containsExactly("summaryBytes");
         KeyLimits limits = replicas.keyLimits();
         assertThat(changed(limits, limits.withSiblings(1))).containsExactly("siblings");
         assertThat(changed(limits, limits.withLeafBytes(1))).containsExactly("leafBytes");

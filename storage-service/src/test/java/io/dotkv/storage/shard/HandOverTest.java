@@ -12,6 +12,7 @@ import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.system.ThreadDriver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -117,7 +118,8 @@ class HandOverTest {
     void theTasksOfOneTurnOfALoopShareAWakeUp() {
         shard.start();
         Until.isTrue(
-                "the shard waits", () -> shardThread.get() instanceof Thread it && LockSupport.getBlocker(it) != null);
+                "the shard waits",
+                () -> LockSupport.getBlocker(Objects.requireNonNull(shardThread.get())) instanceof Shard);
         submit("a", "b", "c");
         assertThat(loop).hasSize(1);
         assertThat(shard.queued()).isEqualTo(3);

@@ -160,10 +160,11 @@ final class ShardBenchmark {
 
         Node(int number, int partitions) {
             index = number - 1;
+            StorageSettings usual = StorageSettings.defaults(StorageSettings.Durability.SYNC, 2);
             storage = new LocalStorage(
                     engine,
                     new MemoryIdentityStore(),
-                    StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
+                    usual.with(usual.replicas().withSummaryBytes(12 << 20)),
                     new StoragePorts(new SystemClock(), new SeededRandom(number), "boot", this, _ -> {}));
             Assignment assignment = new Assignment(
                     "c".repeat(32),

@@ -117,6 +117,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 10;
     }
 
+    /** Of the heap: what replicas know of rows without reading them. */
+    public long rowSummaryBytes() {
+        return heap / 32;
+    }
+
     /** Of the heap: answers of pipelines and batches that wait for their clients. */
     public long waitingAnswerBytes() {
         return heap / 20;

@@ -155,6 +155,17 @@ public final class WriteIdTable {
         }
     }
 
+    /** A put has been applied here: {@link #learn} and {@link #replaced} at once. */
+    public void put(WriteId name, Dot dot, Key key, DotSet past) {
+        if (toAmend(name).tries().isEmpty()) {
+            WriteRecord.Try only = new WriteRecord.Try(dot.actor(), dot.counter(), dot.counter(), atMost(past));
+            change(name, new WriteRecord(key.bytes(), List.of(only), List.of(), 0));
+        } else {
+            learn(name, dot, key);
+            replaced(name, dot.actor(), past);
+        }
+    }
+
     /** The own node has taken the write, whose events have been learnt. */
     public void took(WriteId name, List<Addition> additions) {
         change(name, toAmend(name).withAdditions(additions, epoch));

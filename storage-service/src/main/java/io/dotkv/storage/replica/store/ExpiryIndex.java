@@ -48,11 +48,15 @@ public final class ExpiryIndex {
     public static long dueMillis(Key key, Row row) {
         long earliest = 0;
         for (Leaf leaf : row.leaves()) {
-            long due = leaf.expiresMillis() == 0 ? 0 : leaf.expiresMillis() + GRACE_MILLIS;
-            due = KeySpace.isGroup(key) ? Proposal.dueMillis(leaf.payload()) : due;
+            long due = KeySpace.isGroup(key) ? Proposal.dueMillis(leaf.payload()) : dueMillis(leaf.expiresMillis());
             earliest = due > 0 && (earliest == 0 || due < earliest) ? due : earliest;
         }
         return earliest;
+    }
+
+    /** When a value with this expiry is due; 0 for never. */
+    public static long dueMillis(long expiresMillis) {
+        return expiresMillis == 0 ? 0 : expiresMillis + GRACE_MILLIS;
     }
 
     /** Stages that the mark of a row moves; 0 stands for no mark. */

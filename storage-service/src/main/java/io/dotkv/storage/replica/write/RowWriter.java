@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins deltas into the rows and the clock of a replica, staged for its next batch. All changes of a replica pass here:
- * those of own clients, those of other replicas, and those of the upkeep.
+ * those of own clients, those of other replicas, and those of the upkeep. {@link PlainPuts} is a short cut for some.
  *
  * <p>One thread.
  */
@@ -49,6 +49,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private final ResidualSweep residuals;
     private final WriteIdTable writes;
     private final WriteIds writeIds;
+    private final PlainPuts plainPuts;
     private long issuedBefore;
     private @Nullable OpenRange range;
 
@@ -70,6 +71,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         this.residuals = new ResidualSweep(store);
         this.writes = new WriteIdTable(store.keys(), engine);
         this.writeIds = new WriteIds(writes, store.unnamed(engine));
+        this.plainPuts = new PlainPuts(this, recent);
         store.forEachResidual(engine, recent::residualCame);
     }
 
@@ -89,6 +91,10 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     public Staging staging() {
         return staging;
+    }
+
+    public PlainPuts plainPuts() {
+        return plainPuts;
     }
 
     /** What happened with siblings here. Any thread. */
@@ -162,7 +168,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         } else if (overwritesUnread(delta)) {
             enterClock(delta);
             writes.unsettle(delta.key());
-            staging.overwrite(delta.key(), new Row(delta.leaves(), delta.context()).strip(clock()));
+            staging.overwrite(delta.key(), null, new Row(delta.leaves(), delta.context()).strip(clock()));
         } else {
             joinForeign(delta, row(delta.key()), isWrite);
         }

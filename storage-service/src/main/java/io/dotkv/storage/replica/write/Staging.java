@@ -29,6 +29,7 @@ public final class Staging {
     private final List<Event> named = new ArrayList<>();
     private final List<Key> restated = new ArrayList<>();
     private final ChangedKeys changedKeys = new ChangedKeys();
+    private final RowSummaries summaries = new RowSummaries();
 
     /** Each batch has a map of its own, since readers may still look into that of the last. */
     private Map<Key, RowChange> changes = Map.of();
@@ -74,6 +75,11 @@ public final class Staging {
         return changedKeys;
     }
 
+    /** Of the rows that the batches so far have written. */
+    public RowSummaries summaries() {
+        return summaries;
+    }
+
     public int eventCount() {
         return events.size();
     }
@@ -99,20 +105,25 @@ public final class Staging {
             boolean hadResidual = !present.context().isEmpty();
             put(
                     key,
-                    earlier != null ? earlier.to(after) : new RowChange(present, hadResidual, after),
+                    earlier != null ? earlier.to(after) : new RowChange(present, null, hadResidual, after),
                     hadResidual,
                     valuesOf(present));
         }
     }
 
-    /** Replaces a row that is not changed yet, was not read, and has no residual context. */
-    void overwrite(Key key, Row after) {
-        put(key, new RowChange(null, false, after), false, 0);
+    /**
+     * Replaces a row that is not changed yet, was not read, and has no residual context.
+     *
+     * @param old its summary, if that is known
+     */
+    void overwrite(Key key, @Nullable RowSummary old, Row after) {
+        Row before = old != null && old.dot() == null ? Row.EMPTY : null;
+        put(key, new RowChange(before, old, false, after), false, 0);
     }
 
     /** Replaces a row that is not changed yet and cannot be read, but may be marked for a residual context. */
     void replaceDamaged(Key key, boolean isMarked, Row after) {
-        put(key, new RowChange(null, isMarked, after), isMarked, 0);
+        put(key, new RowChange(null, null, isMarked, after), isMarked, 0);
     }
 
     private void put(Key key, RowChange change, boolean had, int valuesBefore) {
@@ -195,8 +206,8 @@ public final class Staging {
             RowChange change = entry.getValue();
             changedKeys.add(key);
             addRow(batch, keys, key, change);
-            long before = change.before() == null ? 0 : ExpiryIndex.dueMillis(key, change.before());
-            expiries.move(key, before, ExpiryIndex.dueMillis(key, change.after()));
+            expiries.move(key, change.dueBeforeMillis(key), ExpiryIndex.dueMillis(key, change.after()));
+            summaries.written(key, change.after());
         }
         for (Key key : restated) {
             expiries.move(key, 0, ExpiryIndex.RESTATE);
@@ -229,9 +240,7 @@ public final class Staging {
         } else if (before == null || !before.isEmpty()) {
             batch.delete(keys.row(key));
         }
-        if (before != null && after.leaves().isEmpty()) {
-            batch.frees(Leaf.sizeBytes(before.leaves()));
-        }
+        batch.frees(change.freedBytes());
         if (!after.context().isEmpty() && !change.wasMarked()) {
             batch.put(keys.residual(key), new byte[0]);
         } else if (after.context().isEmpty() && change.wasMarked()) {

@@ -1,0 +1,38 @@
+package io.dotkv.storage.replica.write;
+
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a put needs to know of a plain row: one that is absent, or has one plain value that was never renewed and no
+ * residual context.
+ *
+ * @param dot of the value; null for an absent row
+ * @param expiresMillis when the value expires; 0 for never
+ * @param valueBytes the length of the value
+ */
+public record RowSummary(@Nullable Dot dot, long expiresMillis, int valueBytes) {
+    static final RowSummary ABSENT = new RowSummary(null, 0, 0);
+
+    /** Of a stored row; null if it is not plain. */
+    static @Nullable RowSummary of(Row row) {
+        if (!row.context().isEmpty() || row.leaves().size() > 1) {
+            return null;
+        }
+        if (row.leaves().isEmpty()) {
+            return ABSENT;
+        }
+        Leaf leaf = row.leaves().getFirst();
+        return leaf.path().isEmpty() && leaf.renewal() == null
+                ? new RowSummary(
+                        leaf.dot(), leaf.expiresMillis(), leaf.payload().length())
+                : null;
+    }
+
+    /** Whether a reader is shown a value at this wall time. */
+    boolean isLiveAt(long wallMillis) {
+        return dot != null && (expiresMillis == 0 || expiresMillis > wallMillis);
+    }
+}
