@@ -2,6 +2,8 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
+import com.google.protobuf.ByteString;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.cluster.v1.Departure;
 import io.dotkv.proto.cluster.v1.Health;
@@ -9,6 +11,9 @@ import io.dotkv.proto.cluster.v1.Phase;
 import io.dotkv.proto.storage.v1.Load;
 import io.dotkv.proto.storage.v1.PeerLag;
 import io.dotkv.proto.storage.v1.StorageHealth;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -31,15 +36,19 @@ class ClusterCommandsTest extends FakeClusterTest {
     @Test
     void changesAreShownAsTheyComeWithWhoNoticedAndWhyAndTheNextNodeIsFollowedWhenOneFails() throws Exception {
         try (ExecutorService person = Executors.newSingleThreadExecutor()) {
-            Future<Run> watching = person.submit(() -> run("cluster nodes --watch"));
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            Future<Run> watching = person.submit(() -> watchOnto(out));
             awaitWatchers(1);
             cluster.membership.believe("n2", Health.SUSPECT);
+            awaitText(out, "n2 is suspect");
             cluster.killUnnoticed(1);
             awaitWatchers(2);
             cluster.membership.believe("n2", Health.DEAD);
+            awaitText(out, "n2 is dead");
             cluster.close();
+
             Run nodes = watching.get();
-            assertThat(nodes.out())
+            assertThat(out.toString(StandardCharsets.UTF_8))
                     .containsSubsequence(
                             "NODE",
                             "n2 is suspect: the test says so (noticed by n1); incarnation 7",
@@ -47,6 +56,19 @@ class ClusterCommandsTest extends FakeClusterTest {
             assertThat(nodes.err()).contains("Following the next one");
             assertThat(nodes.exitCode()).isEqualTo(4);
         }
+    }
+
+    private Run watchOnto(ByteArrayOutputStream out, String... more) {
+        return Run.onto(
+                out,
+                ByteString.EMPTY,
+                ObjectArrays.concat(new String[] {"cluster", "nodes", "--watch", all}, more, String.class));
+    }
+
+    private static void awaitText(ByteArrayOutputStream out, String text) {
+        Until.isTrue(
+                "the command shows " + text,
+                () -> out.toString(StandardCharsets.UTF_8).contains(text));
     }
 
     private void awaitWatchers(int count) {
@@ -57,14 +79,24 @@ class ClusterCommandsTest extends FakeClusterTest {
     void changesAreLinesForPrograms() throws Exception {
         String third = cluster.node(3).endpoint();
         try (ExecutorService program = Executors.newFixedThreadPool(2)) {
-            Future<Run> raw = program.submit(() -> run("cluster nodes --watch -o raw"));
-            Future<Run> json = program.submit(() -> run("cluster nodes --watch -o json"));
+            ByteArrayOutputStream raw = new ByteArrayOutputStream();
+            ByteArrayOutputStream json = new ByteArrayOutputStream();
+            List<Future<Run>> runs = List.of(
+                    program.submit(() -> watchOnto(raw, "-o", "raw")),
+                    program.submit(() -> watchOnto(json, "-o", "json")));
             awaitWatchers(2);
             cluster.membership.believe("n3", Health.LEFT);
+            awaitText(raw, "stopped");
+            awaitText(json, "LEFT");
             cluster.close();
-            assertThat(raw.get().out()).isEqualTo("n3\tstopped\t" + third + "\tn1\tthe test says so\n");
-            assertThat(json.get().out().lines()).hasSize(2);
-            assertThat(json.get().out().lines().findFirst().orElseThrow())
+            for (Future<Run> run : runs) {
+                assertThat(run.get().exitCode()).isEqualTo(4);
+            }
+
+            assertThat(raw.toString(StandardCharsets.UTF_8))
+                    .isEqualTo("n3\tstopped\t" + third + "\tn1\tthe test says so\n");
+            assertThat(json.toString(StandardCharsets.UTF_8).lines()).hasSize(2);
+            assertThat(json.toString(StandardCharsets.UTF_8).lines().findFirst().orElseThrow())
                     .contains("\"node\":\"n3\"", "\"health\":\"LEFT\"", "\"noticedBy\":\"n1\"");
         }
     }
