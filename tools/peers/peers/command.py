@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection
 from pathlib import Path
 
 from peers import report, rounds, rows
-from peers.processes import Failure
+from peers.processes import Failure, first_cores
 from peers.rounds import Limits
 from peers.rows import Selection, Step
 from peers.runner import Method, Runner, say
@@ -63,6 +63,8 @@ def _measure(options: argparse.Namespace) -> int:
 
 def _installed(steps: list[Step]) -> list[Step]:
     systems = dict.fromkeys(system for step in steps for system in step.systems())
+    if any(system.cores and len(first_cores(system.cores)) < system.cores for system in systems):
+        raise Failure("The rows cores-put and cores-get need two cores.")
     absent = [system for system in systems if system.version() is None]
     for system in absent:
         if isinstance(system, Build):

@@ -118,7 +118,11 @@ class Report:
         """The last sustained run of each engine."""
         turns = self._rows.get(ROWS["sustained"], [])
         last = {turn.engine: turn.run for turn in turns}
-        return {engine: [t for t in turns if (t.engine, t.run) == (engine, run)] for engine, run in last.items()}
+        return {
+            engine: [t for t in turns if (t.engine, t.run) == (engine, run)]
+            for engine in self._engines
+            if (run := last.get(engine)) is not None
+        }
 
     def _sustained(self) -> list[str]:
         lines = []

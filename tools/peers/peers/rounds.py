@@ -60,8 +60,10 @@ class Turn:
 
     def flaw(self, limits: Limits) -> str | None:
         """Why it does not count, if so."""
-        if self.errors or not self.operations:
+        if self.errors:
             return f"{self.errors} errors: {self.first_error}"
+        if not self.operations:
+            return "no operation ended"
         if self.missing:
             return f"{self.missing} missing keys"
         if self.jit_percent > limits.jit_percent:

@@ -26,7 +26,7 @@ def insert_records(cluster: Cluster) -> None:
 def run(cluster: Cluster, load: Load, seconds: float) -> Turn:
     """The protocol of the load is YCSB's name of the operation that is not a read."""
     mix: dict[str, object] = {"readproportion": load.read_percent / 100, "updateproportion": 0}
-    mix |= {f"{load.protocol}proportion": (100 - load.read_percent) / 100, "operationcount": 10**9}
+    mix |= {f"{load.protocol}proportion": (100 - load.read_percent) / 100}
     return _client(cluster, ["-t", "-threads", str(load.in_flight)], mix, max(1, round(seconds)))
 
 
@@ -53,6 +53,7 @@ def _client(cluster: Cluster, arguments: list[str], properties: dict[str, object
         "workload": "site.ycsb.workloads.CoreWorkload",
         "requestdistribution": "zipfian",
         "recordcount": cluster.system.data.keys,
+        "operationcount": 10**9,
         "maxexecutiontime": seconds,
         "hdrhistogram.percentiles": "50,99,99.9",
         "dotkv.endpoints": addresses(cluster.ports),
