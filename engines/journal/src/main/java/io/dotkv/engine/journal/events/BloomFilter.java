@@ -1,7 +1,9 @@
 package io.dotkv.engine.journal.events;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
@@ -9,29 +11,41 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A blocked Bloom filter of 16 bits a key: a key sets two bits in each of the four words of one block, so a probe reads
- * one cache line. About 1 in 700 probes for an absent key is positive.
+ * A blocked Bloom filter: a key sets two bits in each of the four words of one block, so a probe reads one cache line.
+ * With 16 bits a key about 1 in 700 probes for an absent key is positive, with 32 bits 1 in 25,000.
+ *
+ * <p>The bits are read by address. The checks of a {@code MemorySegment} would make a probe so long that the processor
+ * waits for one cache line after the other. So whoever probes must hold the run that owns the memory.
  *
  * <p>Source: Putze, Sanders, Singler, "Cache-, Hash- and Space-Efficient Bloom Filters". The hash is part of the file
  * format.
  */
-record BloomFilter(MemorySegment bits) {
+@SuppressWarnings("restricted")
+record BloomFilter(long address, long blocks) {
     static final int BLOCK_BYTES = 32;
-
-    private static final int KEYS_PER_BLOCK = 16;
-    private static final ValueLayout.OfLong WORD = JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** What stands in for a filter that is missing. */
     static final BloomFilter ALWAYS =
-            new BloomFilter(MemorySegment.ofArray(new byte[BLOCK_BYTES]).fill((byte) -1));
+            in(Arena.global().allocate(BLOCK_BYTES).fill((byte) -1));
+
+    /** Small runs are half of all runs and have few of the keys, so more bits for them cost little. */
+    private static final int FEW_KEYS = 1 << 20;
+
+    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    private static final ValueLayout.OfLong WORD = JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    static BloomFilter in(MemorySegment bits) {
+        checkArgument(bits.isNative() && bits.byteSize() >= BLOCK_BYTES, "a filter has a block off the heap");
+        return new BloomFilter(bits.address(), bits.byteSize() / BLOCK_BYTES);
+    }
 
     static long bytesFor(long keys) {
-        return (keys / KEYS_PER_BLOCK + 1) * BLOCK_BYTES;
+        return ((keys < FEW_KEYS ? 4 * keys : 2 * keys) / BLOCK_BYTES + 1) * BLOCK_BYTES;
     }
 
     static long hash(byte[] bytes, int from, int to) {
-        long hash = mix(to - from);
+        long hash = to - from;
         int at = from;
         for (; at + Long.BYTES <= to; at += Long.BYTES) {
             hash = mix(hash ^ (long) LONGS.get(bytes, at));
@@ -61,27 +75,31 @@ record BloomFilter(MemorySegment bits) {
         private static long twoBits(long twelve) {
             return 1L << (twelve & 63) | 1L << (twelve >>> 6 & 63);
         }
+
+        long blockIn(long address, long blocks) {
+            return address + ((hash >>> 32) * blocks >>> 32) * BLOCK_BYTES;
+        }
+
+        boolean isIn(long block) {
+            long missing = (first & ~MEMORY.get(WORD, block))
+                    | (second & ~MEMORY.get(WORD, block + 8))
+                    | (third & ~MEMORY.get(WORD, block + 16))
+                    | (fourth & ~MEMORY.get(WORD, block + 24));
+            return missing == 0;
+        }
+
+        /** A quarter of {@link #isIn} without a branch: 1 or 0. */
+        long beginsIn(long block) {
+            long missing = first & ~MEMORY.get(WORD, block);
+            return ~(missing | -missing) >>> 63;
+        }
     }
 
     void add(Probe key) {
-        long at = blockOf(key);
-        bits.set(WORD, at, bits.get(WORD, at) | key.first);
-        bits.set(WORD, at + 8, bits.get(WORD, at + 8) | key.second);
-        bits.set(WORD, at + 16, bits.get(WORD, at + 16) | key.third);
-        bits.set(WORD, at + 24, bits.get(WORD, at + 24) | key.fourth);
-    }
-
-    /** Has no branch, so that the processor waits for the cache lines of several filters at once. */
-    boolean mayContain(Probe key) {
-        long at = blockOf(key);
-        long missing = (key.first & ~bits.get(WORD, at))
-                | (key.second & ~bits.get(WORD, at + 8))
-                | (key.third & ~bits.get(WORD, at + 16))
-                | (key.fourth & ~bits.get(WORD, at + 24));
-        return missing == 0;
-    }
-
-    private long blockOf(Probe key) {
-        return Math.unsignedMultiplyHigh(key.hash, bits.byteSize() / BLOCK_BYTES) * BLOCK_BYTES;
+        long at = key.blockIn(address, blocks);
+        MEMORY.set(WORD, at, MEMORY.get(WORD, at) | key.first);
+        MEMORY.set(WORD, at + 8, MEMORY.get(WORD, at + 8) | key.second);
+        MEMORY.set(WORD, at + 16, MEMORY.get(WORD, at + 16) | key.third);
+        MEMORY.set(WORD, at + 24, MEMORY.get(WORD, at + 24) | key.fourth);
     }
 }

@@ -122,7 +122,7 @@ public final class EventFiles extends ForwardingEngine {
 
     private static byte @Nullable [] getAndRelease(EventVersion held, EventKind kind, byte[] key, boolean mayRead) {
         try {
-            return held.of(kind).get(kind, key, mayRead);
+            return held.of(kind).get(key, mayRead);
         } finally {
             held.release();
         }

@@ -27,6 +27,6 @@ public record EventSettings(long filterBytes, int blockBytes, int fanout, int fu
 
     /** Sizes with which a few hundred entries take every path. */
     public static EventSettings tiny() {
-        return new EventSettings(256, 128, 3, 256, 24);
+        return new EventSettings(0, 128, 3, 256, 24);
     }
 }

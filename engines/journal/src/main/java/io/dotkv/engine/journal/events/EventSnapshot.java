@@ -38,7 +38,7 @@ final class EventSnapshot implements Engine.Snapshot {
         }
         retain();
         try {
-            return version.of(kind).get(kind, key, true);
+            return version.of(kind).get(key, true);
         } finally {
             version.release();
         }

@@ -194,7 +194,7 @@ final class EventStore {
     }
 
     RunSet runSet() {
-        return new RunSet(runs.stream().map(LiveRun::run).toList(), tombstones);
+        return new RunSet(kind, runs.stream().map(LiveRun::run).toList(), tombstones);
     }
 
     EventManifest.Part manifestPart() {

@@ -2,6 +2,7 @@ package io.dotkv.engine.journal.events;
 
 import static java.util.Arrays.compareUnsigned;
 
+import com.google.common.primitives.Ints;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,10 @@ final class RunBlock {
 
     byte[] value() {
         return Arrays.copyOfRange(bytes, valueAt, at);
+    }
+
+    int intValue() {
+        return Ints.fromBytes(bytes[valueAt], bytes[valueAt + 1], bytes[valueAt + 2], bytes[valueAt + 3]);
     }
 
     /** Copies key and value. */

@@ -2,7 +2,6 @@ package io.dotkv.engine.journal.events;
 
 import static java.util.Arrays.compareUnsigned;
 
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +75,7 @@ final class RunCursor {
     }
 
     private int indexedBytes() {
-        return ByteBuffer.wrap(index.value()).getInt();
+        return index.intValue();
     }
 
     private void load(int size) {

@@ -2,6 +2,7 @@ package io.dotkv.engine.journal.events;
 
 import static java.util.Arrays.compareUnsigned;
 
+import com.google.common.collect.Lists;
 import io.dotkv.storage.api.engine.Engine;
 import java.util.Arrays;
 import java.util.List;
@@ -9,16 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The runs of one kind, the oldest first, and the tombstones that hide parts of them. Immutable. */
 final class RunSet {
-    static final RunSet EMPTY = new RunSet(List.of(), RangeTombstones.NONE);
-
     private final List<SortedRun> runs;
-    private final RunFilter[] filters;
     private final RangeTombstones tombstones;
 
-    RunSet(List<SortedRun> runs, RangeTombstones tombstones) {
+    /** None for a kind without filters. */
+    private final FilterTable[] filters;
+
+    RunSet(EventKind kind, List<SortedRun> runs, RangeTombstones tombstones) {
         this.runs = List.copyOf(runs);
-        this.filters = runs.stream().map(SortedRun::filter).toArray(RunFilter[]::new);
         this.tombstones = tombstones;
+        this.filters = Lists.partition(kind.hasFilter() ? runs : List.of(), FilterTable.MAX_RUNS).stream()
+                .map(FilterTable::new)
+                .toArray(FilterTable[]::new);
     }
 
     List<SortedRun> runs() {
@@ -26,21 +29,35 @@ final class RunSet {
     }
 
     /** @param mayRead whether the disk may be read; else the answer may be {@link Engine#NOT_CACHED} */
-    byte @Nullable [] get(EventKind kind, byte[] key, boolean mayRead) {
-        long group = RunFilter.groupHash(key);
-        BloomFilter.Probe probe = BloomFilter.Probe.of(BloomFilter.hash(key, 0, key.length));
-        boolean hasFilters = kind.hasFilter();
-        for (int each = filters.length - 1; each >= 0; each--) {
-            if (hasFilters
-                    ? filters[each].mayContain(group, probe)
-                    : runs.get(each).overlaps(key, after(key))) {
-                if (!mayRead) {
-                    return Engine.NOT_CACHED;
-                }
-                RunCursor cursor = new RunCursor(runs.get(each), tombstones, after(key));
-                if (cursor.seek(key)) {
-                    return cursor.entry().isDeletion() ? null : cursor.entry().value();
-                }
+    byte @Nullable [] get(byte[] key, boolean mayRead) {
+        for (int table = Math.ceilDiv(runs.size(), FilterTable.MAX_RUNS) - 1; table >= 0; table--) {
+            long candidates = filters.length == 0 ? overlapping(table, key) : filters[table].candidates(key);
+            if (candidates != 0 && !mayRead) {
+                return Engine.NOT_CACHED;
+            }
+            RunBlock entry = candidates == 0 ? null : newest(table, candidates, key);
+            if (entry != null) {
+                return entry.isDeletion() ? null : entry.value();
+            }
+        }
+        return null;
+    }
+
+    private long overlapping(int table, byte[] key) {
+        int first = table * FilterTable.MAX_RUNS;
+        long candidates = 0;
+        for (int run = first; run < Math.min(runs.size(), first + FilterTable.MAX_RUNS); run++) {
+            candidates |= runs.get(run).overlaps(key, after(key)) ? 1L << (run - first) : 0;
+        }
+        return candidates;
+    }
+
+    private @Nullable RunBlock newest(int table, long candidates, byte[] key) {
+        for (long left = candidates; left != 0; left ^= Long.highestOneBit(left)) {
+            int run = table * FilterTable.MAX_RUNS + Long.numberOfTrailingZeros(Long.highestOneBit(left));
+            RunCursor cursor = new RunCursor(runs.get(run), tombstones, after(key));
+            if (cursor.seek(key)) {
+                return cursor.entry();
             }
         }
         return null;

@@ -1,9 +1,9 @@
 package io.dotkv.engine.journal.events;
 
+import com.google.common.primitives.Ints;
 import io.dotkv.kernel.encoding.ByteWriter;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ final class RunWriter {
         this.kind = kind;
         this.blockBytes = blockBytes;
         this.file = file;
-        this.filter = kind.hasFilter() && maxEntries > 0 ? new FilterMemory(BloomFilter.bytesFor(maxEntries)) : null;
+        this.filter = kind.hasFilter() && maxEntries > 0 ? FilterMemory.zeros(BloomFilter.bytesFor(maxEntries)) : null;
     }
 
     RunFile file() {
@@ -62,7 +62,7 @@ final class RunWriter {
         int size = blocks.endBlock(file, file.appendedBytes());
         index.add(indexEntry.holding(
                 blocks.lastKey(),
-                ByteBuffer.allocate(Integer.BYTES).putInt(size).array()));
+                Ints.toByteArray(size)));
         sectionBlocks++;
     }
 
@@ -89,7 +89,7 @@ final class RunWriter {
 
     /** Many at once, so that their cache misses overlap. */
     private void addHashesTo(FilterMemory memory) {
-        BloomFilter bloom = new BloomFilter(memory.segment());
+        BloomFilter bloom = BloomFilter.in(memory.segment());
         for (int each = 0; each < hashCount; each++) {
             bloom.add(BloomFilter.Probe.of(hashes[each]));
         }
@@ -101,7 +101,7 @@ final class RunWriter {
         endSection();
         int filterChecksum = 0;
         if (kind.hasFilter()) {
-            filter = filter == null ? new FilterMemory(BloomFilter.bytesFor(hashCount)) : filter;
+            filter = filter == null ? FilterMemory.zeros(BloomFilter.bytesFor(hashCount)) : filter;
             addHashesTo(filter);
             file.append(MemorySegment.ofArray(new byte[(int) (filterAt(file.appendedBytes()) - file.appendedBytes())]));
             filterChecksum = file.checksum(file.appendedBytes(), filter.segment());

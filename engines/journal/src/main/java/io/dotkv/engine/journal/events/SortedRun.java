@@ -58,9 +58,9 @@ final class SortedRun {
         try {
             filter = kind.hasFilter()
                     ? RunFilter.read(folder, file, sections, info.directoryAt(), filterChecksum)
-                    : RunFilter.without(List.of());
+                    : RunFilter.of(List.of(), null);
         } catch (DamagedDataException e) {
-            filter = RunFilter.without(sections);
+            filter = RunFilter.of(sections, null);
         }
         return new SortedRun(info, file, sections, filter);
     }

@@ -159,15 +159,15 @@ class EventFilesTest extends EngineContract {
     @Test
     void aSnapshotReadsFilesThatAreDeletedAndFiltersBeyondTheShareAreMapped(@TempDir Path folder) {
         try (SystemDisk disk = SystemDisk.lock(folder);
-                Engine engine = EventFiles.open(new MemoryEngine(), disk, EventSettings.of(3000))) {
+                Engine engine = EventFiles.open(new MemoryEngine(), disk, EventSettings.of(10_000))) {
             for (int generation : List.of(1, 2)) {
-                write(engine, to -> IntStream.range(0, 1000).forEach(each -> to.put(name(generation, each), VALUE)));
+                write(engine, to -> IntStream.range(0, 2000).forEach(each -> to.put(name(generation, each), VALUE)));
             }
             try (Engine.Snapshot snapshot = engine.snapshot()) {
                 write(engine, batch -> batch.deleteRange(name(0, 0), name(3, 0)));
 
                 assertThat(folder).isDirectoryNotContaining("glob:**.events");
-                assertThat(IntStream.range(0, 2000))
+                assertThat(IntStream.range(0, 4000))
                         .allMatch(each -> snapshot.get(name(1 + each % 2, each / 2)) != null);
             }
         }
