@@ -25,8 +25,7 @@ record BloomFilter(long address, long blocks) {
     static final int BLOCK_BYTES = 32;
 
     /** What stands in for a filter that is missing. */
-    static final BloomFilter ALWAYS =
-            in(Arena.global().allocate(BLOCK_BYTES).fill((byte) -1));
+    static final BloomFilter ALWAYS = in(Arena.global().allocate(BLOCK_BYTES).fill((byte) -1));
 
     /** Small runs are half of all runs and have few of the keys, so more bits for them cost little. */
     private static final int FEW_KEYS = 1 << 20;

@@ -19,7 +19,10 @@ final class FilterTable {
     private final long[] filters;
 
     FilterTable(List<SortedRun> runs) {
-        int groups = runs.stream().mapToInt(run -> run.filter().groups().length).max().orElse(0);
+        int groups = runs.stream()
+                .mapToInt(run -> run.filter().groups().length)
+                .max()
+                .orElse(0);
         runsOfGroup = new long[Math.min(MAX_SLOTS, Integer.highestOneBit(groups + 1) * SLOTS_PER_GROUP)];
         filters = new long[2 * runs.size()];
         for (int run = 0; run < runs.size(); run++) {

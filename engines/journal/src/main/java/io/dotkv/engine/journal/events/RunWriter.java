@@ -60,9 +60,7 @@ final class RunWriter {
 
     private void endBlock() {
         int size = blocks.endBlock(file, file.appendedBytes());
-        index.add(indexEntry.holding(
-                blocks.lastKey(),
-                Ints.toByteArray(size)));
+        index.add(indexEntry.holding(blocks.lastKey(), Ints.toByteArray(size)));
         sectionBlocks++;
     }
 

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -171,6 +173,34 @@ class EventFilesTest extends EngineContract {
                         .allMatch(each -> snapshot.get(name(1 + each % 2, each / 2)) != null);
             }
         }
+    }
+
+    @Test
+    void aReaderFindsEveryLiveNameWhileRunsAreMergedAndFiltersFreed() {
+        Engine engine = EventFiles.open(new MemoryEngine(), rig.disk, new EventSettings(20_000, 512, 2, 4000, 8));
+        AtomicBoolean isDone = new AtomicBoolean();
+        write(engine, batch -> batch.put(name(99, 0), VALUE));
+        Runnable reads = () -> {
+            do {
+                assertThat(engine.get(name(99, 0))).isEqualTo(VALUE);
+                assertThat(engine.get(name(99, -1))).isNull();
+                assertThat(EventRig.entries(engine, name(99, 0), name(99, 1))).hasSize(1);
+                Thread.yield();
+            } while (!isDone.get());
+        };
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(reads, task -> new Thread(task).start());
+
+        for (int round = 1; round <= 30; round++) {
+            int first = round * 1200;
+            write(engine, batch -> {
+                batch.deleteRange(name(99, 1), name(99, Math.max(1, first - 6000)));
+                IntStream.range(first, first + 1200).forEach(each -> batch.put(name(99, each), VALUE));
+            });
+        }
+        isDone.set(true);
+
+        reader.join();
+        engine.close();
     }
 
     @Test
