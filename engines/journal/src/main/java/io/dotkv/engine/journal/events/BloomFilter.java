@@ -44,7 +44,7 @@ record BloomFilter(long address, long blocks) {
     }
 
     static long hash(byte[] bytes, int from, int to) {
-        long hash = to - from;
+        long hash = (long) to - from;
         int at = from;
         for (; at + Long.BYTES <= to; at += Long.BYTES) {
             hash = mix(hash ^ (long) LONGS.get(bytes, at));
@@ -76,7 +76,7 @@ record BloomFilter(long address, long blocks) {
         }
 
         long blockIn(long address, long blocks) {
-            return address + ((hash >>> 32) * blocks >>> 32) * BLOCK_BYTES;
+            return address + (((hash >>> 32) * blocks) >>> 32) * BLOCK_BYTES;
         }
 
         boolean isIn(long block) {

@@ -10,8 +10,6 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An engine in front of another one that keeps log records and records of request ids in files of its own. Both are
@@ -26,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * behind. It has no thread, clock or randomness.
  */
 public final class EventFiles extends ForwardingEngine {
-    private static final Logger LOG = LoggerFactory.getLogger(EventFiles.class);
-
     private final Engine behind;
     private final EventFolder folder;
     private final EventWriter writer;
@@ -250,6 +246,7 @@ public final class EventFiles extends ForwardingEngine {
         return bytes;
     }
 
+    /** @throws EngineException when the files of an engine that is not durable cannot be synced; all is closed then */
     @Override
     public void close() {
         synchronized (writer) {
@@ -264,11 +261,12 @@ public final class EventFiles extends ForwardingEngine {
                     folder.syncAll();
                 }
             } catch (IOException e) {
-                LOG.warn("The event files in {} cannot be synced.", folder, e);
+                throw writer.failure(e);
+            } finally {
+                writer.close();
+                Stream.of(current, pending).filter(Objects::nonNull).forEach(EventVersion::release);
+                behind.close();
             }
-            writer.close();
-            Stream.of(current, pending).filter(Objects::nonNull).forEach(EventVersion::release);
         }
-        behind.close();
     }
 }

@@ -185,7 +185,6 @@ class EventFilesTest extends EngineContract {
                 assertThat(engine.get(name(99, 0))).isEqualTo(VALUE);
                 assertThat(engine.get(name(99, -1))).isNull();
                 assertThat(EventRig.entries(engine, name(99, 0), name(99, 1))).hasSize(1);
-                Thread.yield();
             } while (!isDone.get());
         };
         CompletableFuture<Void> reader = CompletableFuture.runAsync(reads, task -> new Thread(task).start());
@@ -201,6 +200,20 @@ class EventFilesTest extends EngineContract {
 
         reader.join();
         engine.close();
+    }
+
+    @Test
+    void behindAnEngineInMemoryOnlyTheCloseSyncsAndItTellsWhenThatFails() {
+        MemoryEngine behind = new MemoryEngine();
+        try (Engine engine = EventFiles.open(behind, rig.disk, EventSettings.tiny())) {
+            write(engine, true, batch -> batch.put(log(0, 1), VALUE));
+        }
+        rig.disk.powerLoss();
+        Engine again = EventFiles.open(behind, rig.disk, EventSettings.tiny());
+        assertThat(again.get(log(0, 1))).isEqualTo(VALUE);
+        rig.disk.failAfter(0);
+
+        assertThatThrownBy(again::close).isInstanceOf(EngineException.class);
     }
 
     @Test
