@@ -1,0 +1,128 @@
+package io.dotkv.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.replication.CountingNodes.Cost;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.storage.api.strict.Transaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Bounds the costs of a request that do not depend on the machine, summed over three nodes: at {@code QUORUM}, with
+ * values of 1 KiB, keys that were written before, and one request at a time.
+ *
+ * <p>The bounds of allocation are a fifth above the figures without escape analysis, which only the optimizing compiler
+ * has. Each test prints its figures. Lower a bound when a change lowers its figure.
+ */
+class RequestCostTest {
+    private static final int KEYS = 100;
+    private static final Bytes VALUE = Bytes.wrap(new byte[1024]);
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final RequestContext CLIENT =
+            new RequestContext(Principal.ANONYMOUS, () -> "client", "rpc", "rpc", TraceContext.NONE);
+
+    private final CountingNodes nodes = new CountingNodes();
+
+    RequestCostTest() {
+        nodes.time().runFor(10 * SECOND);
+    }
+
+    @Test
+    void aPutReadsOnlyItsNameAndWritesOneRowAtEachNode() {
+        assertCost("put", this::put, new Cost(3, 9, 3_600, 2, 18_000));
+    }
+
+    @Test
+    void aGetReadsTwoRowsAndWritesNothing() {
+        run(requests(0, this::put));
+        assertCost(
+                "get",
+                number -> new Operation.Read(key(number), Consistency.QUORUM, deadline()),
+                new Cost(2, 0, 0, 1, 7_600));
+    }
+
+    @Test
+    void aStrictPutTakesOneRoundOfProposalAndAcceptance() {
+        assertCost(
+                "strict put",
+                number -> new StrictOperation.Transact(
+                        Transaction.of(new Transaction.Put(key(number).bytes(), VALUE, 0)),
+                        List.of(),
+                        id(number),
+                        deadline()),
+                new Cost(1, 6, 3_750, 2.7, 37_500));
+    }
+
+    private Operation<?> put(int number) {
+        return new Operation.Write(
+                key(number), Optional.of(VALUE), Optional.empty(), Consistency.QUORUM, id(number), deadline());
+    }
+
+    private static Key key(int number) {
+        return Key.of("key:" + (100_000_000_000L + number % KEYS));
+    }
+
+    private static String id(int number) {
+        return new UUID(number, number).toString();
+    }
+
+    private long deadline() {
+        return nodes.time().monotonicNanos() + 5 * SECOND;
+    }
+
+    /** One for each key. */
+    private static List<Operation<?>> requests(int round, IntFunction<Operation<?>> request) {
+        return IntStream.range(round * KEYS, (round + 1) * KEYS)
+                .<Operation<?>>mapToObj(request)
+                .toList();
+    }
+
+    private void run(List<Operation<?>> requests) {
+        for (int index = 0; index < requests.size(); index++) {
+            CompletableFuture<? extends Result<?>> result =
+                    nodes.api(index).execute(CLIENT, requests.get(index)).toCompletableFuture();
+            var _ = nodes.time().runUntil(result::isDone, 10 * SECOND);
+            if (!(result.getNow(null) instanceof Result.Done)) {
+                throw new AssertionError(result.getNow(null));
+            }
+            // The third replica confirms.
+            nodes.time().runFor(SECOND / 10_000);
+        }
+    }
+
+    /** Of several rounds the one that allocates least counts: in the others classes are loaded, or timers are due. */
+    private void assertCost(String name, IntFunction<Operation<?>> request, Cost most) {
+        run(requests(1, request));
+        Cost cost = IntStream.range(2, 6)
+                .mapToObj(round -> costOf(requests(round, request)))
+                .reduce((one, other) -> one.allocatedBytes() <= other.allocatedBytes() ? one : other)
+                .orElseThrow();
+        System.out.println(name + ": " + cost);
+        assertThat(cost.reads()).as("reads of engines").isLessThanOrEqualTo(most.reads());
+        assertThat(cost.entries()).as("entries written").isLessThanOrEqualTo(most.entries());
+        assertThat(cost.writtenBytes()).as("bytes written").isLessThanOrEqualTo(most.writtenBytes());
+        assertThat(cost.calls()).as("calls to other nodes").isBetween(1.0, most.calls());
+        assertThat(cost.allocatedBytes()).as("bytes allocated").isLessThanOrEqualTo(most.allocatedBytes());
+    }
+
+    private Cost costOf(List<Operation<?>> requests) {
+        Cost before = nodes.cost();
+        run(requests);
+        return nodes.cost().since(before, requests.size());
+    }
+}
