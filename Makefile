@@ -93,6 +93,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MVN) test $(BUILT) -DforkCount=1 -Djunit.jupiter.execution.parallel.enabled=false -Ddotkv.figures=full \
 	  -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
+	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
 	.ci/reproducible-check
 

@@ -30,19 +30,26 @@ final class StartTest {
     }
 
     @Test
-    void aNodeOnTheLogEngineKeepsWhatItAcknowledgedThroughAStopAndAKill(@TempDir Path folder) {
-        try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder, "--engine", "log")) {
-            node.start().awaitServing();
-            Calls.answered("a put", () -> Calls.put(node, "in a segment", "apples", "", Consistency.ALL));
-            assertThat(node.stop()).isZero();
-            put(node.start().awaitServing(), "pears");
+    void aNodeOnTheLogEngineKeepsWhatItAcknowledgedThroughAKill(@TempDir Path folder) {
+        String[] options = {"--engine", "log", "--memtable-mib", "8"};
+        String large = "x".repeat(500_000);
+        try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder, options)) {
+            put(node.start().awaitServing(), "apples");
+            for (int key = 0; key < 24; key++) {
+                Calls.put(node, "key " + key, key + large, "", Consistency.ALL);
+            }
             node.kill();
-            assertThat(get(node.start().awaitServing())).isEqualTo("pears");
-            assertThat(Calls.get(node, "in a segment", Consistency.ALL)
-                            .getValues(0)
-                            .getValue())
-                    .isEqualTo("apples");
-            assertThat(folder.resolve("n1/storage/log/manifest")).exists();
+            assertThat(folder.resolve("n1/storage/log/000000000001.segment")
+                            .toFile()
+                            .length())
+                    .isGreaterThan(large.length());
+            assertThat(get(node.start().awaitServing())).isEqualTo("apples");
+            for (int key = 0; key < 24; key++) {
+                String value = Calls.get(node, "key " + key, Consistency.ALL)
+                        .getValues(0)
+                        .getValue();
+                assertThat(value.equals(key + large)).as("key %d", key).isTrue();
+            }
         }
     }
 

@@ -31,6 +31,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files of a stopped storage of which a bit is flipped, and what becomes of them. */
@@ -144,6 +145,7 @@ class StorageDamageTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(named = "dotkv.engine", matches = "log", disabledReason = "these are files of RocksDB")
     void aRebuildThatWasCutOffIsDoneAgainOrFinished() throws IOException {
         String cart = keyIn(2);
         fill(cart);
