@@ -1,4 +1,7 @@
-/** The journal, its table and the event files, in front of every engine. */
+/**
+ * The journals, their memtables and the event files, which {@link io.dotkv.engine.journal.EngineStack} puts in front of
+ * every engine.
+ */
 @NullMarked
 package io.dotkv.engine.journal;
 

@@ -13,7 +13,7 @@ record DeletedData(long entries, long tombstones, long bytes, long skipped, long
     private static final int FEW_TOMBSTONES = 1_000;
     private static final long FEW_BYTES = 4 << 20;
 
-    /** A key that was put and deleted leaves five more entries: its row, two log records and two request ids. */
+    /** A tombstone hides every version of its row that the files have, and each is far larger than it. */
     private static final int ENTRIES_PER_TOMBSTONE = 20;
 
     private static final int BYTES_PER_FREED_BYTE = 4;

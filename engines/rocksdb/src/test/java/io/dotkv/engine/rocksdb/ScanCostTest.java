@@ -2,6 +2,10 @@ package io.dotkv.engine.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.disk.MemoryDisk;
+import io.dotkv.engine.journal.events.EventSettings;
+import io.dotkv.engine.journal.lane.JournalPorts;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -64,8 +68,10 @@ class ScanCostTest {
     private final LocalStorage storage;
     private int scans;
 
+    private final RocksEngine rocks;
+
     @AutoClose
-    private final RocksEngine engine;
+    private final Engine engine;
 
     ScanCostTest(@TempDir Path folder) throws RocksDBException {
         RocksLibrary.load(folder.resolve("native"));
@@ -74,7 +80,9 @@ class ScanCostTest {
                 : new EngineSettings(folder.resolve("engine"), 1 << 20, 4 << 20, EngineSettings.Compression.LZ4);
         RocksResources resources = RocksResources.of(settings);
         db = RocksDB.open(resources.options(), settings.directory().toString());
-        engine = new RocksEngine(resources, db, settings.directory());
+        rocks = new RocksEngine(resources, db, settings.directory());
+        JournalPorts ports = new JournalPorts(new MemoryDisk(new SeededRandom(1)), time, time, new SeededRandom(1));
+        engine = EngineStack.open(rocks, ports, 2, settings.memtableBytes(), EventSettings.of(1 << 20));
         work = db.getPerfContext();
         storage = new LocalStorage(
                 engine,
@@ -104,7 +112,7 @@ class ScanCostTest {
         return StorageRig.done(answer);
     }
 
-    /** Writes rows directly to the engine; with a length of 0, deletes them. */
+    /** Writes rows through the engine into RocksDB; with a length of 0, deletes them. */
     private void write(String prefix, int keys, int valueBytes) {
         for (int number = 0; number < keys; number++) {
             Key key = Key.of(prefix + number);
@@ -120,6 +128,10 @@ class ScanCostTest {
             }
             engine.write(batch, false);
         }
+        // A batch of several lanes follows a checkpoint of them.
+        Engine.Batch ofAll = new Engine.Batch();
+        ofAll.deleteRange(new byte[] {100}, new byte[] {101});
+        engine.write(ofAll, false);
     }
 
     /**
@@ -208,7 +220,7 @@ class ScanCostTest {
         write("gone/", 5_000, 0);
         assertThat(tombstonesSkippedBy("gone/")).isEqualTo(5_000);
 
-        engine.compactWhatIsDue();
+        rocks.compactWhatIsDue();
 
         assertThat(tombstonesSkippedBy("gone/")).isZero();
         assertThat(bytesOfRocksDb()).isLessThan(100_000);
@@ -218,12 +230,12 @@ class ScanCostTest {
     void aFewDeletesAreCompactedOnceScansHaveSpentAsMuchOnThem() {
         write("kept/", 25_000, 1);
         write("queue/", 1_100, 0);
-        engine.compactWhatIsDue();
+        rocks.compactWhatIsDue();
         for (int scan = 0; scan < 30; scan++) {
             assertThat(tombstonesSkippedBy("queue/")).isEqualTo(1_100);
         }
 
-        engine.compactWhatIsDue();
+        rocks.compactWhatIsDue();
 
         assertThat(tombstonesSkippedBy("queue/")).isZero();
     }
@@ -239,14 +251,15 @@ class ScanCostTest {
                     told);
             done(told.ended);
         }
+        time.runFor(5_000 * MILLI);
 
-        engine.compactWhatIsDue();
+        rocks.compactWhatIsDue();
 
         assertThat(bytesOfRocksDb()).isLessThan(100_000);
     }
 
     private long bytesOfRocksDb() {
-        return engine.statistics().stream()
+        return rocks.statistics().stream()
                 .filter(statistic -> List.of("dotkv.engine.memtable.size", "dotkv.engine.level.size")
                         .contains(statistic.name()))
                 .flatMap(statistic -> statistic.values().stream())

@@ -118,6 +118,35 @@ class LaneRecoveryTest {
     }
 
     @Test
+    void dataWithoutAJournalIsWholeAfterALossOfPowerAtAnyPointOfItsFirstStart() {
+        boolean isKilled = true;
+        for (int operations = 0; isKilled; operations++) {
+            try (LaneRig old = new LaneRig(new SeededRandom(operations))) {
+                write(
+                        old.stored,
+                        true,
+                        batch -> partitions()
+                                .forEach(each -> IntStream.of(1, 2, 7, 10)
+                                        .forEach(kind -> batch.put(
+                                                kind == 7 ? keys(each).replica() : key(each, kind, new int[20]),
+                                                new byte[kind]))));
+                List<String> before = all(old.stored);
+                old.disk.crashAfter(operations);
+                try {
+                    old.openStack();
+                    isKilled = false;
+                } catch (EngineException crash) {
+                    assertThat(old.disk.isCrashed()).isTrue();
+                }
+                old.kill();
+                old.disk.powerLoss();
+
+                assertThat(all(old.openStack())).isEqualTo(before).hasSize(16);
+            }
+        }
+    }
+
+    @Test
     void journalsAreNotReplayedOverDataThatIsGone() {
         write(rig.stored, true, batch -> batch.deleteRange(new byte[0], RebuildKeys.endOfStorage()));
         assertThat(all(rig.open(2, MEMORY))).isEmpty();

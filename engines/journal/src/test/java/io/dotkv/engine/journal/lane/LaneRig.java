@@ -1,6 +1,8 @@
 package io.dotkv.engine.journal.lane;
 
+import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.engine.journal.disk.MemoryDisk;
+import io.dotkv.engine.journal.events.EventSettings;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -47,7 +49,14 @@ final class LaneRig implements AutoCloseable {
 
     Engine open(int lanes, long memtableBytes, Scheduler background) {
         JournalPorts ports = new JournalPorts(disk, background, time, random.fork());
-        opened.add(JournaledEngine.open(new Behind(), ports, lanes, memtableBytes));
+        opened.add(JournaledEngine.open(new Behind(true), ports, lanes, memtableBytes));
+        return opened.getLast();
+    }
+
+    /** With event files between the two. */
+    Engine openStack() {
+        JournalPorts ports = new JournalPorts(disk, time, time, random.fork());
+        opened.add(EngineStack.open(new Behind(false), ports, 2, 64 << 10, EventSettings.tiny()));
         return opened.getLast();
     }
 
@@ -66,8 +75,11 @@ final class LaneRig implements AutoCloseable {
 
     /** A write has an operation of the disk on either side, so that a crash comes before or after it. */
     private final class Behind extends ForwardingEngine {
-        Behind() {
+        private final boolean takesOnlyCheckpoints;
+
+        Behind(boolean takesOnlyCheckpoints) {
             super(stored);
+            this.takesOnlyCheckpoints = takesOnlyCheckpoints;
         }
 
         @Override
@@ -80,7 +92,9 @@ final class LaneRig implements AutoCloseable {
             beforeCheckpoint.run();
             try {
                 disk.folder("behind").sync();
-                checkSorted(batch, sync);
+                if (takesOnlyCheckpoints) {
+                    checkSorted(batch, sync);
+                }
                 super.write(batch, sync);
                 freedBytes += batch.freedBytes();
                 disk.folder("behind").sync();
