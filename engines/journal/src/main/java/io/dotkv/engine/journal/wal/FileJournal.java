@@ -69,18 +69,18 @@ public final class FileJournal implements Journal {
             List<String> names = disk.list();
             FileJournal journal =
                     new FileJournal(disk, Frame.wholeBlocks(segmentBytes), nonces, new DurableMark(disk, names));
-            journal.recover(Segment.among(names), from, replay);
+            journal.recover(JournalSegment.among(names), from, replay);
             return journal;
         } catch (IOException e) {
             throw new EngineException("cannot open the journal in " + disk + ": " + e.getMessage(), e);
         }
     }
 
-    private void recover(List<Segment> segments, long from, ObjLongConsumer<MemorySegment> replay) throws IOException {
+    private void recover(List<JournalSegment> segments, long from, ObjLongConsumer<MemorySegment> replay) throws IOException {
         if (!segments.isEmpty()) {
             disk.sync();
         }
-        Recovery recovery = new Recovery(disk, segments, mark.position(), from);
+        JournalReplay recovery = new JournalReplay(disk, segments, mark.position(), from);
         position = recovery.replay(replay);
         durable = position;
         damage = recovery.damage();
@@ -91,7 +91,7 @@ public final class FileJournal implements Journal {
         // Their positions are about to be used again.
         delete(segments.stream().filter(segment -> segment.base() > position).toList());
         try {
-            for (Segment segment : segments) {
+            for (JournalSegment segment : segments) {
                 if (segment.base() <= position) {
                     files.adopt(segment);
                 }
@@ -102,8 +102,8 @@ public final class FileJournal implements Journal {
         }
     }
 
-    private void delete(List<Segment> segments) throws IOException {
-        for (Segment segment : segments) {
+    private void delete(List<JournalSegment> segments) throws IOException {
+        for (JournalSegment segment : segments) {
             disk.delete(segment.name());
         }
         if (!segments.isEmpty()) {
@@ -125,7 +125,7 @@ public final class FileJournal implements Journal {
             synchronized (this) {
                 checkState(damage != null, "not damaged");
                 try {
-                    delete(Segment.among(disk.list()));
+                    delete(JournalSegment.among(disk.list()));
                     mark.moveTo(position);
                     disk.sync();
                 } catch (IOException e) {

@@ -23,7 +23,7 @@ final class SegmentFiles {
     private final List<Open> used = new ArrayList<>();
     private final Deque<Open> spares = new ArrayDeque<>();
 
-    record Open(Segment segment, DiskFile file) {}
+    record Open(JournalSegment segment, DiskFile file) {}
 
     SegmentFiles(Disk disk, long segmentBytes, RandomSource nonces) {
         this.disk = disk;
@@ -32,13 +32,13 @@ final class SegmentFiles {
     }
 
     /** Takes over a segment that was found at the start, oldest first. */
-    void adopt(Segment segment) throws IOException {
+    void adopt(JournalSegment segment) throws IOException {
         used.add(new Open(segment, disk.open(segment.name())));
     }
 
     /** Starts a segment. Its name is not durable yet. One of the same base holds nothing, and gives its file. */
     Open begin(long base) throws IOException {
-        Segment segment = new Segment(base, nonces.nextLong());
+        JournalSegment segment = new JournalSegment(base, nonces.nextLong());
         Open old = !used.isEmpty() && used.getLast().segment.base() == base ? used.removeLast() : spares.poll();
         used.add(new Open(segment, old == null ? disk.open(segment.name()) : old.file));
         if (old != null) {

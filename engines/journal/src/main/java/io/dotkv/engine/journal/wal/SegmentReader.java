@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 final class SegmentReader {
     private static final int WINDOW_BYTES = 256 * 1024;
 
-    private final Segment segment;
+    private final JournalSegment segment;
     private final DiskFile file;
     private final long size;
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowStart;
 
-    SegmentReader(Segment segment, DiskFile file) throws IOException {
+    SegmentReader(JournalSegment segment, DiskFile file) throws IOException {
         this.segment = segment;
         this.file = file;
         size = file.size();

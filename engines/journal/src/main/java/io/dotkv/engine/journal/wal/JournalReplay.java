@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The loss of power leaves any of the unsynced frames, so a valid frame behind the end proves nothing by itself. It
  * is damage when that frame, or the mark, says that more had been durable.
  */
-final class Recovery {
+final class JournalReplay {
     private final Disk disk;
-    private final List<Segment> segments;
+    private final List<JournalSegment> segments;
     private final long from;
     private long end;
 
@@ -26,7 +26,7 @@ final class Recovery {
     private long durable;
     private @Nullable String unreadable;
 
-    Recovery(Disk disk, List<Segment> segments, long marked, long from) {
+    JournalReplay(Disk disk, List<JournalSegment> segments, long marked, long from) {
         this.disk = disk;
         this.segments = segments;
         this.from = from;
@@ -50,7 +50,7 @@ final class Recovery {
         return end;
     }
 
-    private void read(Segment segment, DiskFile file, long nextBase, ObjLongConsumer<MemorySegment> payloads) {
+    private void read(JournalSegment segment, DiskFile file, long nextBase, ObjLongConsumer<MemorySegment> payloads) {
         try {
             SegmentReader reader = new SegmentReader(segment, file);
             Frame frame;

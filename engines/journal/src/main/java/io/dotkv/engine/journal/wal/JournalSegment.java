@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
  * @param base the position of its first byte
  * @param nonce a random number
  */
-record Segment(long base, long nonce) {
+record JournalSegment(long base, long nonce) {
     private static final Pattern NAME = Pattern.compile("[0-7][0-9a-f]{15}-[0-9a-f]{16}\\.journal");
 
     /** Those among the sorted names of a folder, oldest first. */
-    static List<Segment> among(List<String> names) {
+    static List<JournalSegment> among(List<String> names) {
         return names.stream()
                 .filter(NAME.asMatchPredicate())
-                .map(name -> new Segment(
+                .map(name -> new JournalSegment(
                         HexFormat.fromHexDigitsToLong(name, 0, 16), HexFormat.fromHexDigitsToLong(name, 17, 33)))
                 .toList();
     }
