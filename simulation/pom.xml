@@ -26,6 +26,21 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>engine-journal</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>engine-memory</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>engine-log</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>gossip-service</artifactId>
     </dependency>
     <dependency>
@@ -43,6 +58,13 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>kernel</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>storage-service</artifactId>
+      <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -113,7 +113,9 @@ class ArchitectureTest {
             entry("server", "kernel proto wire tls"),
             entry("security", "kernel proto wire tls cluster replication server"),
             entry("telemetry", "kernel proto wire tls storage gossip cluster replication server security"),
-            entry("simulation", "kernel storage gossip cluster replication node"),
+            entry(
+                    "simulation",
+                    "kernel storage gossip cluster replication node engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
                     "kernel proto wire tls storage gossip cluster replication node client cli bench server security telemetry simulation"));

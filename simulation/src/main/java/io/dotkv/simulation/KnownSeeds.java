@@ -1,6 +1,8 @@
 package io.dotkv.simulation;
 
+import com.google.common.base.Enums;
 import com.google.common.io.Resources;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -31,14 +33,14 @@ public final class KnownSeeds {
 
     private static Known known(String line) {
         String[] words = line.split(" ", 3);
-        String[] kinds = words[0].split(",", 2);
+        List<String> kinds = List.of(words[0].toUpperCase(Locale.ROOT).split(",", -1));
         RunOptions options =
-                kinds[0].equals("data-loss") ? RunOptions.defaults().withDataLoss() : RunOptions.defaults();
-        return new Known(
-                Long.parseLong(words[1]),
-                kinds.length == 1
-                        ? options
-                        : options.with(RunOptions.Workload.valueOf(kinds[1].toUpperCase(Locale.ROOT))),
-                words[2]);
+                kinds.getFirst().equals("DATA-LOSS") ? RunOptions.defaults().withDataLoss() : RunOptions.defaults();
+        for (String kind : kinds.subList(1, kinds.size())) {
+            options = Enums.getIfPresent(SimulatedEngine.class, kind).isPresent()
+                    ? options.with(SimulatedEngine.valueOf(kind))
+                    : options.with(RunOptions.Workload.valueOf(kind));
+        }
+        return new Known(Long.parseLong(words[1]), options, words[2]);
     }
 }

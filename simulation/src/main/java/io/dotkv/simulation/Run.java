@@ -100,6 +100,8 @@ public final class Run {
             finishOthers(driver.rest());
         } catch (RuntimeException | StackOverflowError | AssertionError e) {
             world.defect("an event ended with " + e + " at " + e.getStackTrace()[0]);
+        } finally {
+            world.close();
         }
         return new RunResult(
                 seed,

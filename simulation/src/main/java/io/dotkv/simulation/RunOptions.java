@@ -1,6 +1,7 @@
 package io.dotkv.simulation;
 
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -15,7 +16,12 @@ import java.util.function.Consumer;
  * @param trace is told each line of the trace
  */
 public record RunOptions(
-        OptionalInt nodes, boolean dataLoss, FaultHooks fittings, Optional<Consumer<String>> trace, Workload workload) {
+        OptionalInt nodes,
+        boolean dataLoss,
+        FaultHooks fittings,
+        Optional<Consumer<String>> trace,
+        Workload workload,
+        SimulatedEngine engine) {
     /** Which clients there are besides those of plain values and data types. */
     public enum Workload {
         /** No others. */
@@ -28,26 +34,31 @@ public record RunOptions(
 
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */
     public static RunOptions defaults() {
-        return new RunOptions(OptionalInt.empty(), false, FaultHooks.NONE, Optional.empty(), Workload.BASIC);
+        return new RunOptions(
+                OptionalInt.empty(), false, FaultHooks.NONE, Optional.empty(), Workload.BASIC, SimulatedEngine.MODEL);
     }
 
     public RunOptions withNodes(int count) {
-        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload);
+        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload, engine);
     }
 
     public RunOptions withDataLoss() {
-        return new RunOptions(nodes, true, fittings, trace, workload);
+        return new RunOptions(nodes, true, fittings, trace, workload, engine);
     }
 
     public RunOptions withFittings(FaultHooks other) {
-        return new RunOptions(nodes, dataLoss, other, trace, workload);
+        return new RunOptions(nodes, dataLoss, other, trace, workload, engine);
     }
 
     public RunOptions withTrace(Consumer<String> reader) {
-        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload);
+        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload, engine);
     }
 
     public RunOptions with(Workload other) {
-        return new RunOptions(nodes, dataLoss, fittings, trace, other);
+        return new RunOptions(nodes, dataLoss, fittings, trace, other, engine);
+    }
+
+    public RunOptions with(SimulatedEngine other) {
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, other);
     }
 }

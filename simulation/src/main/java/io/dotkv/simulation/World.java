@@ -24,14 +24,17 @@ import io.dotkv.simulation.history.Trace;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.machine.FileData;
 import io.dotkv.simulation.machine.NodeNetwork;
 import io.dotkv.simulation.machine.NodeProcess;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.machine.SimulationContext;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.local.StorageSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,19 +75,39 @@ public final class World implements SimulationContext {
         this.history = new History(shape.partitions(), shape.losses());
         this.invariants = new InvariantMonitor(history, shape, trace);
         for (int number = 1; number <= shape.nodes() + shape.members().lateNodes(); number++) {
-            addNode("n" + number);
+            addNode("n" + number, options.engine());
         }
         lateNodes().forEach(SimulatedNode::withhold);
         this.operator = shape.members().isNone() ? Optional.empty() : Optional.of(new Operator(this));
     }
 
-    private void addNode(String name) {
-        SimulatedDisk disk = new SimulatedDisk(random.fork(), shape.disk());
+    private void addNode(String name, SimulatedEngine engine) {
+        SimulatedDisk disk = newDisk(new NodeId(name), engine, random.fork());
         int driftPpm = shape.maxDriftPpm() == 0 ? 0 : random.nextInt(2 * shape.maxDriftPpm()) - shape.maxDriftPpm();
         SimulatedClock clock = new SimulatedClock(time, random.nextInt(1_000_000) * MILLI, driftPpm);
         SimulatedNode node = new SimulatedNode(new NodeId(name), this, disk, clock, random.fork());
         nodes.add(node);
         byId.put(node.id(), node);
+    }
+
+    private SimulatedDisk newDisk(NodeId node, SimulatedEngine engine, RandomSource own) {
+        if (engine == SimulatedEngine.MODEL) {
+            return new SimulatedDisk(own, shape.disk());
+        }
+        StorageSettings storage = shape.storage();
+        FileData.Setup setup = new FileData.Setup(
+                engine,
+                shape.partitions(),
+                storage.threads().shards(),
+                storage.shards().sync(),
+                node,
+                fittings);
+        return new SimulatedDisk(own, shape.disk(), new FileData(setup, own.fork()));
+    }
+
+    /** Gives back what the engines have off the heap. Nothing runs afterwards. */
+    void close() {
+        nodes.forEach(node -> node.disk().engine().close());
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.dotkv.simulation.invariant.member.NodesAreReady;
 import io.dotkv.simulation.invariant.member.OneCluster;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.ForwardingStorage;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.storage.api.Storage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -42,13 +43,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("simulation")
 class PlantedFaultsTest {
     /** A fault, the name of the invariant that finds it, and within how many seeds. */
-    record Planted(String fault, String invariant, int seeds, Supplier<FaultHooks> fittings) {
+    record Planted(String fault, String invariant, int seeds, Supplier<FaultHooks> fittings, SimulatedEngine engine) {
+        Planted(String fault, String invariant, int seeds, Supplier<FaultHooks> fittings) {
+            this(fault, invariant, seeds, fittings, SimulatedEngine.MODEL);
+        }
+
         Planted(String fault, Class<? extends Invariant> invariant, int seeds, Supplier<FaultHooks> fittings) {
             this(fault, invariant.getSimpleName(), seeds, fittings);
         }
 
+        Planted onFiles() {
+            return new Planted(fault, invariant, seeds, fittings, SimulatedEngine.JOURNAL);
+        }
+
         boolean showsAt(long seed) {
-            return Run.of(seed, RunOptions.defaults().withFittings(fittings.get())).violations().stream()
+            return Run.of(seed, RunOptions.defaults().with(engine).withFittings(fittings.get())).violations().stream()
                     .anyMatch(violation -> violation.invariant().equals(invariant));
         }
 
@@ -182,6 +191,12 @@ class PlantedFaultsTest {
                         ClocksCarryLiveActors.class,
                         10,
                         MoveFaults::formerHoldersAreForgotten),
+                new Planted(
+                                "a segment is freed before its checkpoint is durable",
+                                "NoDefects",
+                                40,
+                                EngineFaults::freesSegmentsBeforeTheCheckpointIsDurable)
+                        .onFiles(),
                 new Planted("the engine has a defect", "NoDefects", 3, EngineFaults::engineHasADefect));
     }
 

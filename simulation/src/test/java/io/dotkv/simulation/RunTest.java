@@ -3,6 +3,7 @@ package io.dotkv.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.Soak;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.system.WatchedRun;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,6 +55,17 @@ class RunTest {
                     .isEmpty();
         }
         assertThat(Run.of(1, options).traceHash()).isEqualTo(Run.of(1, options).traceHash());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOURNAL", "LOG"})
+    void everythingHoldsOnTheFilesOfEachEngine(SimulatedEngine engine) {
+        RunOptions options = RunOptions.defaults().withDataLoss().with(engine);
+        for (long seed = 1; seed <= Soak.size(2, 100); seed++) {
+            assertThat(WatchedRun.of(seed, options).violations())
+                    .as("dotkv sim --data-loss --engine %s --seed %d", engine, seed)
+                    .isEmpty();
+        }
     }
 
     @Test

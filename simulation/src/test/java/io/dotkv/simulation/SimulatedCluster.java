@@ -17,6 +17,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.storage.local.StorageSettings;
 import java.util.Comparator;
@@ -69,7 +70,8 @@ public final class SimulatedCluster implements AutoCloseable {
             StorageSettings storage,
             ReplicationSettings replication,
             FaultHooks hooks,
-            boolean losesData) {
+            boolean losesData,
+            SimulatedEngine engine) {
         public static Setup of(int nodes) {
             return new Setup(
                     nodes,
@@ -77,28 +79,33 @@ public final class SimulatedCluster implements AutoCloseable {
                     StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
                     ReplicationSettings.DEFAULTS,
                     FaultHooks.NONE,
-                    false);
+                    false,
+                    SimulatedEngine.MODEL);
         }
 
         public Setup with(StorageSettings other) {
-            return new Setup(nodes, lateNodes, other, replication, hooks, losesData);
+            return new Setup(nodes, lateNodes, other, replication, hooks, losesData, engine);
         }
 
         public Setup with(ReplicationSettings other) {
-            return new Setup(nodes, lateNodes, storage, other, hooks, losesData);
+            return new Setup(nodes, lateNodes, storage, other, hooks, losesData, engine);
         }
 
         public Setup with(FaultHooks other) {
-            return new Setup(nodes, lateNodes, storage, replication, other, losesData);
+            return new Setup(nodes, lateNodes, storage, replication, other, losesData, engine);
         }
 
         /** With more nodes, which hold much data once they have joined. */
         public Setup withLateNodes(int count) {
-            return new Setup(nodes, count, storage, replication, hooks, losesData);
+            return new Setup(nodes, count, storage, replication, hooks, losesData, engine);
+        }
+
+        public Setup with(SimulatedEngine other) {
+            return new Setup(nodes, lateNodes, storage, replication, hooks, losesData, other);
         }
 
         public Setup withDataLoss() {
-            return new Setup(nodes, lateNodes, storage, replication, hooks, true);
+            return new Setup(nodes, lateNodes, storage, replication, hooks, true, engine);
         }
 
         RunProfile profile(int partitions) {
@@ -126,7 +133,12 @@ public final class SimulatedCluster implements AutoCloseable {
     private SimulatedCluster(Setup setup) {
         RandomSource random = new SeededRandom(7);
         RunOptions options = new RunOptions(
-                OptionalInt.empty(), false, setup.hooks, Optional.ofNullable(TRACE), RunOptions.Workload.BASIC);
+                OptionalInt.empty(),
+                false,
+                setup.hooks,
+                Optional.ofNullable(TRACE),
+                RunOptions.Workload.BASIC,
+                setup.engine);
         world = new World(7, random, setup.profile(PARTITIONS), options);
         driver = new WorldDriver(world, new AtomicLong());
         nodes = world.nodes().stream().map(node -> new ScriptedNode(this, node)).toList();
@@ -261,6 +273,7 @@ public final class SimulatedCluster implements AutoCloseable {
         nodes.forEach(ScriptedNode::start);
         world.calmDown();
         driver.rest();
+        world.close();
         assertNothingViolated();
     }
 

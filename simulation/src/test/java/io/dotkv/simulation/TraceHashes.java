@@ -1,5 +1,6 @@
 package io.dotkv.simulation;
 
+import io.dotkv.simulation.machine.SimulatedEngine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ final class TraceHashes {
                         seed,
                         seed % 2 == 0
                                 ? RunOptions.defaults()
-                                : RunOptions.defaults().withDataLoss()))
+                                : RunOptions.defaults().withDataLoss().with(SimulatedEngine.LOG)))
                 .map(result -> result.seed() + " " + Long.toHexString(result.traceHash()))
                 .toList();
     }

@@ -19,7 +19,8 @@ final class KillDrillTest {
     private static final int NODES = 3;
 
     static Stream<String> engines() {
-        return Stream.of(System.getProperty("dotkv.drill.engines", "rocksdb,log").split(",", -1));
+        return Stream.of(
+                System.getProperty("dotkv.drill.engines", "rocksdb,log").split(",", -1));
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import io.dotkv.simulation.KnownSeeds;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.RunResult;
 import io.dotkv.simulation.history.Violation;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.system.WatchedRun;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,14 @@ public final class SimulateCommand extends ConsoleCommand {
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(
+            names = "--engine",
+            paramLabel = "NAME",
+            description = "model: a map that loses whole batches. journal: the real journal and event files, on a disk "
+                    + "that tears and reorders blocks, in front of a model of the default engine. log: the same in "
+                    + "front of the real log engine. Default: model.")
+    private SimulatedEngine engine = SimulatedEngine.MODEL;
+
+    @Option(
             names = "--trace",
             description = "Also print every event of fresh seeds; with --seed events are always printed.")
     private boolean trace;
@@ -86,7 +95,7 @@ public final class SimulateCommand extends ConsoleCommand {
     }
 
     private RunOptions options() {
-        RunOptions options = RunOptions.defaults().with(workload);
+        RunOptions options = RunOptions.defaults().with(workload).with(engine);
         options = nodes == null ? options : options.withNodes(nodes);
         return dataLoss ? options.withDataLoss() : options;
     }
@@ -154,7 +163,10 @@ public final class SimulateCommand extends ConsoleCommand {
                         + (options.dataLoss() ? " --data-loss" : "")
                         + (options.workload() == RunOptions.Workload.BASIC
                                 ? ""
-                                : " --workload " + options.workload().name().toLowerCase(Locale.ROOT)));
+                                : " --workload " + options.workload().name().toLowerCase(Locale.ROOT))
+                        + (options.engine() == SimulatedEngine.MODEL
+                                ? ""
+                                : " --engine " + options.engine().name().toLowerCase(Locale.ROOT)));
         console.out().flush();
     }
 

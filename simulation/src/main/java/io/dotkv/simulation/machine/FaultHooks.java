@@ -2,6 +2,7 @@ package io.dotkv.simulation.machine;
 
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterTransport;
+import io.dotkv.engine.journal.disk.Disk;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Scheduler;
@@ -24,6 +25,14 @@ public interface FaultHooks {
     default Engine engine(NodeId node, Engine engine) {
         return engine;
     }
+
+    /** The engine that gets the checkpoints, in a run on real files. */
+    default Engine behindJournal(NodeId node, Engine engine) {
+        return engine;
+    }
+
+    /** An engine is about to open these files. */
+    default void beforeStart(NodeId node, Disk files) {}
 
     default Storage storage(NodeId node, Storage storage) {
         return storage;

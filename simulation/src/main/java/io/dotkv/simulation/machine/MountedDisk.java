@@ -3,12 +3,12 @@ package io.dotkv.simulation.machine;
 import io.dotkv.cluster.api.ClusterStore;
 import io.dotkv.gossip.api.GenerationStore;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
-import io.dotkv.storage.simulated.CrashingEngine;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +25,24 @@ final class MountedDisk {
         this.kill = kill;
     }
 
-    private void write(Runnable write) {
+    private void checkAlive() {
         if (!process.isAlive()) {
             throw new DiskFault("the process has ended");
         }
-        disk.write(write, kill);
+    }
+
+    private void write(Runnable write) {
+        checkAlive();
+        disk.writeFile(write, kill);
+    }
+
+    private void writeEngine(Runnable write) {
+        checkAlive();
+        disk.writeEngine(write, kill);
     }
 
     Engine engine() {
-        return new MountedEngine(disk.engine());
+        return new MountedEngine(disk.engine().open(new Background()));
     }
 
     IdentityStore identities() {
@@ -99,30 +108,54 @@ final class MountedDisk {
         }
     }
 
-    private final class MountedEngine extends ForwardingEngine {
-        private final CrashingEngine files;
+    /** The process can die in the engine's own work, too. */
+    private final class Background implements Scheduler {
+        @Override
+        public void execute(Runnable task) {
+            var _ = schedule(task, 0);
+        }
 
-        MountedEngine(CrashingEngine files) {
-            super(files);
-            this.files = files;
+        @Override
+        public Cancellable schedule(Runnable task, long delayNanos) {
+            return process.scheduler().schedule(() -> run(task), delayNanos);
+        }
+
+        private void run(Runnable task) {
+            try {
+                writeEngine(task);
+            } catch (DiskFault e) {
+                if (process.isAlive()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private final class MountedEngine extends ForwardingEngine {
+        MountedEngine(Engine engine) {
+            super(engine);
         }
 
         @Override
         public byte @Nullable [] getCached(byte[] key) {
-            return disk.misses() ? NOT_CACHED : files.get(key);
+            return disk.misses() ? NOT_CACHED : super.getCached(key);
         }
 
         @Override
         public void write(Batch batch, boolean sync) {
-            MountedDisk.this.write(() -> files.write(batch, sync));
+            writeEngine(() -> super.write(batch, sync));
         }
 
         @Override
         public void sync() {
-            MountedDisk.this.write(files::sync);
+            writeEngine(super::sync);
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            if (process.isAlive()) {
+                super.close();
+            }
+        }
     }
 }

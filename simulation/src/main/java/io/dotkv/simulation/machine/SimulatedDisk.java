@@ -4,7 +4,6 @@ import io.dotkv.cluster.api.ClusterStore.Document;
 import io.dotkv.cluster.api.ClusterStore.Saved;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.identity.Identity;
-import io.dotkv.storage.replica.store.StorageRecord;
 import io.dotkv.storage.simulated.CrashingEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers.Pace;
 import java.util.EnumMap;
@@ -13,14 +12,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The data of a machine that survives its processes: the files of the engine, whose batches can be lost until they are
+ * The data of a machine that survives its processes: the data of the engine, which can be lost until it is
  * synced, and the small files of identity, cluster and gossip, each replaced as a whole and synced. It can be slow,
  * full or failing, lose power or everything, and come back from an old copy. One thread.
  */
 public final class SimulatedDisk implements Pace {
     private final RandomSource random;
     private final DiskProfile profile;
-    private CrashingEngine engine = new CrashingEngine();
+    private final WriteFaults smallFiles;
+    private EngineData engine;
 
     private int machineBoot = 1;
     private Trouble trouble = Trouble.NONE;
@@ -53,10 +53,16 @@ public final class SimulatedDisk implements Pace {
     }
 
     /** A copy of everything on a disk. */
-    public record Copy(
-            CrashingEngine engine, Optional<Identity> identity, Map<Document, Saved> cluster, long generation) {}
+    public record Copy(EngineData engine, Optional<Identity> identity, Map<Document, Saved> cluster, long generation) {}
 
+    /** With the data of {@link SimulatedEngine#MODEL}. */
     public SimulatedDisk(RandomSource random, DiskProfile profile) {
+        this(random, profile, new ModelData(random, new CrashingEngine()));
+    }
+
+    public SimulatedDisk(RandomSource random, DiskProfile profile, EngineData engine) {
+        this.engine = engine;
+        this.smallFiles = new WholeWrites(random);
         this.random = random;
         this.profile = profile;
     }
@@ -71,20 +77,20 @@ public final class SimulatedDisk implements Pace {
         slowNanos = nanos;
     }
 
-    /** The process dies at the write so many writes from now, just before it is done or just after. */
+    /** The process dies at the write so many writes from now, before it is done, within it, or just after. */
     public void killAtWrite(int writes) {
         writesUntilDeath = writes;
     }
 
     /** The machine loses power: batches that were not synced may be gone, the newest first. */
     public void losePower() {
-        engine = engine.crash(random.nextInt(engine.unsyncedBatches() + 1));
+        engine.losePower();
         machineBoot++;
     }
 
     /** Everything on it is gone. */
     public void lose() {
-        engine = new CrashingEngine();
+        replaceEngine(engine.empty());
         identity = Optional.empty();
         isIdentityCopy = false;
         cluster.clear();
@@ -92,11 +98,11 @@ public final class SimulatedDisk implements Pace {
     }
 
     public Copy copy() {
-        return new Copy(engine.crash(engine.unsyncedBatches()), identity, new TreeMap<>(cluster), generation);
+        return new Copy(engine.copy(), identity, new TreeMap<>(cluster), generation);
     }
 
     public void putBack(Copy copy) {
-        engine = copy.engine.crash(0);
+        replaceEngine(copy.engine.copy());
         identity = copy.identity;
         isIdentityCopy = true;
         cluster.clear();
@@ -109,12 +115,13 @@ public final class SimulatedDisk implements Pace {
      * Those of a storage that was lost since are refused, for a person to clear away, and not put back either.
      */
     public boolean putBackEngine(Copy copy) {
-        boolean isOlder = StorageRecord.find(copy.engine)
+        boolean isOlder = copy.engine
+                .record()
                 .flatMap(record ->
                         identity.filter(today -> record.id().equals(today.storageId()) && record.age() < today.age()))
                 .isPresent();
         if (isOlder) {
-            engine = copy.engine.crash(0);
+            replaceEngine(copy.engine.copy());
         }
         return isOlder;
     }
@@ -133,28 +140,35 @@ public final class SimulatedDisk implements Pace {
         return "machine boot " + machineBoot;
     }
 
-    CrashingEngine engine() {
+    public EngineData engine() {
         return engine;
     }
 
-    /** Carries out a write of a process as the disk's mood is. */
-    void write(Runnable write, Runnable kill) {
+    private void replaceEngine(EngineData other) {
+        engine.close();
+        engine = other;
+    }
+
+    /** Carries out a write of a small file as the disk's mood is. */
+    void writeFile(Runnable write, Runnable kill) {
+        write(smallFiles, write, kill);
+    }
+
+    /** The same for a write of the engine, or a task of its background work. */
+    void writeEngine(Runnable write, Runnable kill) {
+        write(engine, write, kill);
+    }
+
+    private void write(WriteFaults faults, Runnable write, Runnable kill) {
         if (writesUntilDeath > 0 && --writesUntilDeath == 0) {
-            if (random.nextInt(2) == 0) {
-                write.run();
-            }
+            faults.dieDuring(write);
             kill.run();
             throw new DiskFault("the process died at this write");
         }
-        switch (trouble) {
-            case NONE -> write.run();
-            case FULL -> throw new DiskFault("no space is left on the disk");
-            case FAILING -> {
-                if (random.nextInt(2) == 0) {
-                    write.run();
-                }
-                throw new DiskFault("the disk failed");
-            }
+        if (trouble == Trouble.NONE) {
+            write.run();
+        } else {
+            faults.writeDespite(trouble, write);
         }
     }
 

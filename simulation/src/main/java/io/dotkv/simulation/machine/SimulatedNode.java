@@ -15,6 +15,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
@@ -223,7 +224,9 @@ public final class SimulatedNode {
 
     /** The process has found out that it cannot go on. */
     private void failed(NodeProcess endpoint, Throwable failure) {
-        if (!(failure instanceof DiskFault || failure instanceof ClusterStoppedException)) {
+        boolean isKnownDamage =
+                failure instanceof DamagedDataException && disk.engine().wasDamaged();
+        if (!(failure instanceof DiskFault || failure instanceof ClusterStoppedException || isKnownDamage)) {
             context.defect(id + " failed by a defect: " + failure);
         }
         endpoint.in(random.nextInt(200) * SimulationContext.MILLI, () -> end("failed: " + failure.getMessage()));

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A memory engine that loses unsynced data in a crash. A restart returns the synced state and some prefix of the
  * batches written since. One thread.
  */
-public final class CrashingEngine extends ForwardingEngine {
+public final class CrashingEngine extends ForwardingEngine implements CrashableEngine {
     private final MemoryEngine now;
     private final MemoryEngine synced = new MemoryEngine();
     private final List<Batch> unsynced = new ArrayList<>();
@@ -32,12 +32,16 @@ public final class CrashingEngine extends ForwardingEngine {
         return reads;
     }
 
-    /** How many batches a crash may drop. */
+    @Override
     public int unsyncedBatches() {
         return unsynced.size();
     }
 
-    /** The engine as it is found after a crash that spared so many of the batches that were not synced. */
+    /** Nothing of it is written. */
+    @Override
+    public void dieWriting(Batch batch, boolean sync) {}
+
+    @Override
     public CrashingEngine crash(int spared) {
         CrashingEngine found = copyOfSynced();
         for (Batch batch : unsynced.subList(0, spared)) {

@@ -20,7 +20,7 @@ import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.WriteId;
-import io.dotkv.storage.simulated.CrashingEngine;
+import io.dotkv.storage.simulated.CrashableEngine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -308,7 +308,7 @@ class ActorRetirementTest {
         bob.apply(apples);
         cyd.apply(apples);
         ann.delete("cart");
-        CrashingEngine past = ann.engine.crash(ann.engine.unsyncedBatches());
+        CrashableEngine past = ann.engine.crash(ann.engine.unsyncedBatches());
         ann.loseDisk();
         ann.pull(bob);
         for (Peer peer : List.of(ann, bob, cyd)) {

@@ -16,7 +16,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;
-import io.dotkv.storage.simulated.CrashingEngine;
+import io.dotkv.storage.simulated.CrashableEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class Host {
     private final List<Dot> unconfirmed = new ArrayList<>();
     private boolean holdsBack;
     private @Nullable Moment earlier;
-    private @Nullable CrashingEngine past;
+    private @Nullable CrashableEngine past;
 
     /** What a replica was like at some time. */
     record Moment(DotSet clock, Engine.Snapshot rows) {}
@@ -175,7 +175,7 @@ final class Host {
     }
 
     /** What was on the disk at the moment that is remembered. */
-    Optional<CrashingEngine> past() {
+    Optional<CrashableEngine> past() {
         return Optional.ofNullable(past).map(engine -> engine.crash(0));
     }
 

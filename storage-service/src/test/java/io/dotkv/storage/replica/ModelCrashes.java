@@ -1,7 +1,7 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.storage.simulated.CrashingEngine;
+import io.dotkv.storage.simulated.CrashableEngine;
 import java.util.List;
 import java.util.Optional;
 
@@ -112,9 +112,9 @@ final class ModelCrashes {
     }
 
     /** Another disk: an empty one, or what was on this one some time ago. */
-    private void changeDisk(Host host, Optional<CrashingEngine> past) {
+    private void changeDisk(Host host, Optional<CrashableEngine> past) {
         boolean losesVote = fault != Fault.LOST_DISK_KEEPS_ITS_VOTE;
-        host.peer.start(past.orElseGet(CrashingEngine::new), losesVote);
+        host.peer.start(past.orElseGet(host.peer::newEngine), losesVote);
         if (retirements.isEmptied(host.peer.replica)) {
             host.peer.restartEmpty();
         }
@@ -129,8 +129,8 @@ final class ModelCrashes {
 
     private void losePower(Host host, int spared) {
         Peer peer = host.peer;
-        CrashingEngine found = fault == Fault.BATCH_TORN_BY_A_CRASH
-                ? peer.engine.crashTorn(spared, 1 + random.nextInt(3))
+        CrashableEngine found = fault == Fault.BATCH_TORN_BY_A_CRASH
+                ? peer.model().crashTorn(spared, 1 + random.nextInt(3))
                 : peer.engine.crash(spared);
         boolean losesVote = periodic && fault != Fault.LOST_TAIL_KEEPS_ITS_VOTE;
         if (periodic) {

@@ -84,9 +84,9 @@ class OverwriteTest {
         for (Dot event : delta.events()) {
             clockAfter = clockAfter.with(event);
         }
-        long reads = reader.engine.reads();
+        long reads = reader.model().reads();
         reader.apply(delta);
-        int unread = reader.engine.reads() == reads ? 1 : 0;
+        int unread = reader.model().reads() == reads ? 1 : 0;
         assertThat(reader.stored(key)).isEqualTo(joined.strip(clockAfter));
         assertThat(reader.clock()).isEqualTo(clockAfter);
         assertThat(new PartitionStore(Peer.PARTITION).residuals(reader.engine, Bytes.EMPTY, KEYS))

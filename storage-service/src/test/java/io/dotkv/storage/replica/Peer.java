@@ -24,12 +24,14 @@ import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.simulated.CrashableEngine;
 import io.dotkv.storage.simulated.CrashingEngine;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A replica of one partition on an engine that can crash, as a node would run it: one batch for each call. */
@@ -49,7 +51,9 @@ public final class Peer {
     private boolean syncs = true;
     private boolean holdsBack;
     private @Nullable CrashPoint crashPoint;
-    public CrashingEngine engine = new CrashingEngine();
+    private final Supplier<CrashableEngine> newEngine;
+
+    public CrashableEngine engine;
     public Replica replica;
 
     public Peer(int node) {
@@ -61,6 +65,12 @@ public final class Peer {
      * @param retention how many events of each actor stay in the log
      */
     public Peer(int node, int donors, long retention) {
+        this(node, donors, retention, CrashingEngine::new);
+    }
+
+    Peer(int node, int donors, long retention, Supplier<CrashableEngine> newEngine) {
+        this.newEngine = newEngine;
+        this.engine = newEngine.get();
         this.node = node;
         this.donors = donors;
         this.retention = retention;
@@ -79,19 +89,28 @@ public final class Peer {
         return this;
     }
 
+    CrashableEngine newEngine() {
+        return newEngine.get();
+    }
+
+    /** Its engine, unless that is a real one. */
+    CrashingEngine model() {
+        return (CrashingEngine) engine;
+    }
+
     /** Ends at this point. */
     void endsAt(CrashPoint point) {
         crashPoint = point;
     }
 
     /** Begins a new life, as a new actor, on an engine. */
-    void start(CrashingEngine found, boolean losesVote) {
+    void start(CrashableEngine found, boolean losesVote) {
         boot++;
         resume(found, losesVote);
     }
 
     /** Begins a new life as the same actor, which no node may do. */
-    void resume(CrashingEngine found, boolean losesVote) {
+    void resume(CrashableEngine found, boolean losesVote) {
         engine = found;
         replica = open(losesVote);
     }
@@ -108,11 +127,11 @@ public final class Peer {
 
     /** What it has is outdated, and goes; the actor stays. */
     void restartEmpty() {
-        resume(new CrashingEngine(), true);
+        resume(newEngine(), true);
     }
 
     public void loseDisk() {
-        start(new CrashingEngine(), true);
+        start(newEngine(), true);
     }
 
     private Replica open(boolean losesVote) {
@@ -261,8 +280,14 @@ public final class Peer {
     void write() {
         Engine.Batch batch = new Engine.Batch();
         if (replica.flush(batch)) {
-            CrashPoint.tell(crashPoint, node, false);
-            engine.write(batch, syncs || replica.mustSync());
+            boolean sync = syncs || replica.mustSync();
+            try {
+                CrashPoint.tell(crashPoint, node, false);
+            } catch (CrashPoint.Died died) {
+                engine.dieWriting(batch, sync);
+                throw died;
+            }
+            engine.write(batch, sync);
             CrashPoint.tell(crashPoint, node, true);
             replica.written();
         }

@@ -59,12 +59,12 @@ class PlainPutsTest {
         ann.apply(bob.put("foreign", "1"));
         ann.put("deleted", "1");
         ann.delete("deleted");
-        long reads = ann.engine.reads();
+        long reads = ann.model().reads();
         assertThat(List.of("own", "foreign", "deleted"))
                 .map(key -> ann.mutate(Key.of(key), Bytes.utf8("2"), Optional.empty())
                         .replaced())
                 .containsExactly(1, 1, 0);
-        assertThat(ann.engine.reads()).isEqualTo(reads);
+        assertThat(ann.model().reads()).isEqualTo(reads);
     }
 
     @Test
@@ -76,9 +76,9 @@ class PlainPutsTest {
             ann.put("other", "v");
         }
         Delta late = bob.put("k", "2");
-        long reads = ann.engine.reads();
+        long reads = ann.model().reads();
         assertThat(ann.takes(late, WriteId.of("id", late.key()))).isTrue();
-        assertThat(ann.engine.reads() - reads).as("of the name").isOne();
+        assertThat(ann.model().reads() - reads).as("of the name").isOne();
         assertThat(ann.values("k")).containsExactly("2");
     }
 
@@ -154,11 +154,11 @@ class PlainPutsTest {
             WriteId name = name(key);
             Mutation.Replace<DotSet> write = write(quick, key);
             HybridTime time = HybridTime.ofMillis(millis);
-            savedReads -= general.engine.reads() - quick.engine.reads();
+            savedReads -= general.model().reads() - quick.model().reads();
             StampedWrite made = damageFree(() -> quick.replica.replace(quick.actor(), time, key, write, name));
             assertThat(made)
                     .isEqualTo(damageFree(() -> general.replica.replaceByJoin(quick.actor(), time, key, write, name)));
-            savedReads += general.engine.reads() - quick.engine.reads();
+            savedReads += general.model().reads() - quick.model().reads();
             others.stream().filter(_ -> random.nextInt(4) > 0).forEach(other -> other.takes(made.delta(), name));
         }
 

@@ -10,10 +10,13 @@ import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.simulated.CrashableEngine;
+import io.dotkv.storage.simulated.CrashingEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,11 +68,11 @@ final class ReplicaModel {
     private record Seen(Key key, DotSet context) {}
 
     ReplicaModel(RandomSource random, Fault fault) {
-        this(random, fault, null);
+        this(random, fault, null, CrashingEngine::new);
     }
 
     /** @param crashPoint where a process ends besides; null for nowhere */
-    ReplicaModel(RandomSource random, Fault fault, @Nullable CrashPoint crashPoint) {
+    ReplicaModel(RandomSource random, Fault fault, @Nullable CrashPoint crashPoint, Supplier<CrashableEngine> engines) {
         this.random = random;
         this.crashPoint = crashPoint;
         this.fault = fault;
@@ -85,8 +88,8 @@ final class ReplicaModel {
         this.invariants = new Invariants(history);
         this.pulls = new ModelPulls(random, fault);
         for (int node = 1; node <= replicas; node++) {
-            Peer peer =
-                    new Peer(node, donors, retention).syncing(!periodic && fault != Fault.CONFIRMED_BEFORE_THE_SYNC);
+            Peer peer = new Peer(node, donors, retention, engines)
+                    .syncing(!periodic && fault != Fault.CONFIRMED_BEFORE_THE_SYNC);
             if (crashPoint != null) {
                 peer.endsAt(crashPoint);
             }

@@ -43,6 +43,25 @@ public final class MemoryDisk implements Disk {
         failsForGood = true;
     }
 
+    /** From now on every call throws, as after {@link #crashAfter}. */
+    public synchronized void crash() {
+        isCrashed = true;
+    }
+
+    /** Ends a crash and a limit, and calls off a failure that is to come. Open files stay usable. */
+    public synchronized void heal() {
+        isCrashed = false;
+        failingOperation = -1;
+        capacityBytes = Long.MAX_VALUE;
+    }
+
+    /** Another disk with the same content, of which the same is unsynced. */
+    public synchronized MemoryDisk copy() {
+        MemoryDisk copy = new MemoryDisk(random);
+        root.copyTo(copy.root);
+        return copy;
+    }
+
     public synchronized boolean isCrashed() {
         return isCrashed;
     }

@@ -4,11 +4,13 @@ import io.dotkv.kernel.ports.RandomSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A folder of a {@link MemoryDisk}, guarded by its monitor. */
@@ -92,7 +94,7 @@ final class MemoryFolder implements Disk {
     public Disk folder(String name) throws IOException {
         synchronized (disk) {
             disk.checkRunning();
-            return folders.computeIfAbsent(name, _ -> new MemoryFolder(disk, path + "/" + name));
+            return within(name);
         }
     }
 
@@ -116,6 +118,22 @@ final class MemoryFolder implements Disk {
         files.putAll(durableFiles);
         files.values().forEach(content -> content.losePower(random));
         folders.values().forEach(folder -> folder.losePower(random));
+    }
+
+    void copyTo(MemoryFolder empty) {
+        IdentityHashMap<Sectors, Sectors> copies = new IdentityHashMap<>();
+        UnaryOperator<Sectors> copyOf = content -> copies.computeIfAbsent(content, Sectors::copy);
+        files.forEach((name, content) -> empty.files.put(name, copyOf.apply(content)));
+        durableFiles.forEach((name, content) -> empty.durableFiles.put(name, copyOf.apply(content)));
+        for (Change change : unsynced) {
+            empty.unsynced.add(
+                    new Change(change.from, change.to, change.content == null ? null : copyOf.apply(change.content)));
+        }
+        folders.forEach((name, folder) -> folder.copyTo(empty.within(name)));
+    }
+
+    private MemoryFolder within(String name) {
+        return folders.computeIfAbsent(name, _ -> new MemoryFolder(disk, path + "/" + name));
     }
 
     long usedBytes() {

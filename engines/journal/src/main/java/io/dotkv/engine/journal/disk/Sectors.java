@@ -32,6 +32,16 @@ final class Sectors {
         return size;
     }
 
+    Sectors copy() {
+        Sectors copy = new Sectors();
+        copy.bytes = bytes.clone();
+        copy.size = size;
+        copy.leastSize = leastSize;
+        copy.mostSize = mostSize;
+        earlier.forEach((sector, versions) -> copy.earlier.put(sector, new ArrayList<>(versions)));
+        return copy;
+    }
+
     /** False when the file ends before. */
     boolean read(long position, MemorySegment into) {
         if (into.byteSize() == 0) {

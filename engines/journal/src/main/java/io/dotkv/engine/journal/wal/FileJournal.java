@@ -76,7 +76,8 @@ public final class FileJournal implements Journal {
         }
     }
 
-    private void recover(List<JournalSegment> segments, long from, ObjLongConsumer<MemorySegment> replay) throws IOException {
+    private void recover(List<JournalSegment> segments, long from, ObjLongConsumer<MemorySegment> replay)
+            throws IOException {
         if (!segments.isEmpty()) {
             disk.sync();
         }
