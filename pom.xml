@@ -77,6 +77,7 @@
     <assertj.version>3.27.7</assertj.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.0</archunit.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
@@ -280,6 +281,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.lincheck</groupId>
+        <artifactId>lincheck</artifactId>
+        <version>${lincheck.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

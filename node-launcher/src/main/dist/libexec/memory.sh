@@ -35,7 +35,7 @@ find_memory() {
   done
 }
 
-# note WORD: takes the next argument of a node. The last --memory-mib and --max-value-bytes win.
+# note WORD: takes the next argument of a node. The last --memory-mib, --max-value-bytes and --engine win.
 note() {
   case $1 in
     @[!@]*)
@@ -46,10 +46,12 @@ note() {
   case $previous in
     --memory-mib | --memory-mib=) memory=$1 ;;
     --max-value-bytes | --max-value-bytes=) largest=$1 ;;
+    --engine | --engine=) engine=$1 ;;
   esac
   case $1 in
     --memory-mib=*) memory=${1#*=} ;;
     --max-value-bytes=*) largest=${1#*=} ;;
+    --engine=*) engine=${1#*=} ;;
   esac
   previous=$1
 }
@@ -82,21 +84,27 @@ is_number() {
 # has and at most 1024 MiB, or more if its largest value needs it.
 size_node() {
   local memory=${DOTKV_MEMORY_MIB:-} largest=${DOTKV_MAX_VALUE_BYTES:-} word previous='' visited='' total contained
-  local least heap network
+  local engine=${DOTKV_ENGINE:-} least_heap least heap network
   for word in "$@"; do note "$word"; done
+  is_number "$largest" || largest=1048576
+  least_heap=$((152 + ((24 * 10#$largest + 1048575) >> 20)))
   if is_number "$memory"; then
     memory=$((10#$memory))
   else
     find_memory
     if [ -n "$contained" ]; then memory=$total; else memory=$((total / 4)); fi
     [ "$memory" -le 1024 ] || memory=1024
-    is_number "$largest" || largest=1048576
-    least=$((((152 + ((24 * 10#$largest + 1048575) >> 20)) * 8 + 2) / 3))
+    least=$(((least_heap * 8 + 2) / 3))
     [ "$memory" -ge "$least" ] || memory=$((least > 512 ? least : 512))
     [ "$memory" -le "$total" ] || memory=$total
   fi
   heap=$((memory * 3 / 8))
   [ "$heap" -le 4096 ] || heap=4096
+  # Data in memory is off the heap, and gets half of its share. Sizes of the user's own would not fit a smaller heap.
+  if [[ $engine == [Mm][Ee][Mm][Oo][Rr][Yy] && ${DOTKV_JAVA_OPTS:-} != *-Xm[sn]* ]] && ((heap > least_heap)); then
+    heap=$((heap / 2 < 1024 ? heap / 2 : 1024))
+    [ "$heap" -ge "$least_heap" ] || heap=$least_heap
+  fi
   [ "$heap" -ge 64 ] || heap=64
   network=$((memory / 8))
   [ "$network" -le 1024 ] || network=1024

@@ -66,7 +66,7 @@ class EnginesTest {
     void theHelpAndTheRefusalOfAnUnknownEngineListThoseThatThereAre() {
         assertThat(Run.of("node", "--help").out())
                 .containsIgnoringWhitespaces(
-                        "Storage engine: rocksdb, log, memory. Default: rocksdb. memory loses all data when the process ends.");
+                        "Storage engine: rocksdb, log, memory. Default: rocksdb. memory loses all data when the process is killed.");
         Run refused = Run.of("node", "--engine", "tape");
         assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(refused.err()).contains("--engine is one of: rocksdb, log, memory; not 'tape'");

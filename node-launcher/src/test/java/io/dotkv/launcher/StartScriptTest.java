@@ -157,6 +157,8 @@ class StartScriptTest {
 
     @Test
     void largeValuesGetTheHeapThatTheyNeedUnlessTheMemoryIsGiven() throws Exception {
+        assertThat(options("dotkv node --memory-mib 2048 --engine memory")).contains("-Xmx384m");
+        assertThat(options("DOTKV_ENGINE=memory dotkv node --memory-mib 512")).contains("-Xmx176m");
         assertThat(options("dotkv node --max-value-bytes 16777216")).contains("-Xmx536m");
         assertThat(options("DOTKV_MAX_VALUE_BYTES=16777216 dotkv node")).contains("-Xmx536m");
         assertThat(options("dotkv node --max-value-bytes=16777216 --memory-mib 0600"))

@@ -38,7 +38,7 @@ public final class EngineChoices extends ResourceBundle implements Iterable<Stri
         return key.equals(CAVEATS)
                 ? EngineProvider.all().stream()
                         .filter(engine -> !engine.isDurable())
-                        .map(engine -> " " + engine.name() + " loses all data when the process ends.")
+                        .map(engine -> " " + engine.name() + " loses all data when the process is killed.")
                         .collect(Collectors.joining())
                 : null;
     }

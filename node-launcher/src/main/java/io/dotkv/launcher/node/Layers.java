@@ -27,9 +27,9 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.StorageGrpcService;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
+import io.dotkv.storage.identity.EngineIdentityStore;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.IdentityStore;
-import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.system.ThreadWorkers;
 import io.dotkv.telemetry.live.ReplicationLimits;
@@ -163,7 +163,7 @@ final class Layers {
                         settings.storageSettings().threads().shards()));
         IdentityStore identity = engine.isDurable()
                 ? new FileIdentityStore(NodeSettings.identityIn(settings.data()), choice.acceptsCopy())
-                : new MemoryIdentityStore();
+                : new EngineIdentityStore(engine);
         storage = assembly.storage(
                 metrics.metered(engine),
                 identity,

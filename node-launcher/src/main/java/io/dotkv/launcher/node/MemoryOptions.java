@@ -34,18 +34,17 @@ public final class MemoryOptions {
     private @Nullable Integer memtableMib;
 
     /** The plan that the options make, or a usage error when the parts do not fit. */
-    public MemoryPlan plan(int maxValueBytes) {
+    public MemoryPlan plan(int maxValueBytes, boolean isDataInMemory) {
         MemoryPlan.Wishes wishes = new MemoryPlan.Wishes(
                 bytes("--memory-mib", memoryMib),
                 bytes("--block-cache-mib", blockCacheMib),
                 bytes("--memtable-mib", memtableMib));
+        long heap = Runtime.getRuntime().maxMemory();
         try {
-            return MemoryPlan.of(
-                    wishes,
-                    OwnMemory.usual(),
-                    OwnMemory.total(),
-                    Runtime.getRuntime().maxMemory(),
-                    maxValueBytes);
+            return isDataInMemory
+                    ? MemoryPlan.ofDataInMemory(
+                            wishes.limit(), OwnMemory.usual(), OwnMemory.total(), heap, maxValueBytes)
+                    : MemoryPlan.of(wishes, OwnMemory.usual(), OwnMemory.total(), heap, maxValueBytes);
         } catch (IllegalArgumentException tooSmall) {
             throw new UsageException(String.valueOf(tooSmall.getMessage()));
         }

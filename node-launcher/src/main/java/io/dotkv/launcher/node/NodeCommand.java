@@ -252,7 +252,7 @@ public final class NodeCommand implements Callable<Integer> {
                 wireCompression,
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
                 metrics.settings(running.contains(Service.REPLICATION)),
-                memory.plan(maxValueBytes),
+                memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable()),
                 security.settings(nodeName().name(), listen),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
     }

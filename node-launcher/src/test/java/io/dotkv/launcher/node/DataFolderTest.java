@@ -198,7 +198,7 @@ class DataFolderTest {
     }
 
     @Test
-    void aNodeInMemoryStartsEmptyAgainAndItsFolderIsRefusedToTheEngineOnDisk() throws IOException {
+    void aNodeInMemoryStartsAgainAndItsFolderIsRefusedToTheEngineOnDisk() throws IOException {
         for (int start = 0; start < 3; start++) {
             new Started(settings("--engine", "memory")).work().close();
         }

@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.storage.api.engine.Room;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -50,7 +51,7 @@ public record StorageDescription(
      * @param queued how many wait for a thread now
      * @param freeBytes what is free on its disk; {@link Long#MAX_VALUE} when it uses none
      */
-    public record Load(long requests, int queued, long freeBytes, Transfers transfers) {}
+    public record Load(long requests, int queued, long freeBytes, Transfers transfers, Room room) {}
 
     /**
      * What was copied for replicas without a vote since the start. Bytes are those of keys and values.

@@ -3,7 +3,7 @@ package io.dotkv.storage.identity;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the identity in memory, for a storage with a memory engine. */
+/** Keeps the identity in memory, for storages of tests. */
 public final class MemoryIdentityStore implements IdentityStore {
     private volatile @Nullable Identity identity;
 

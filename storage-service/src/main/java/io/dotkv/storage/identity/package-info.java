@@ -1,9 +1,9 @@
 /**
- * Whose storage this is, beside the engine and not in it: the {@link io.dotkv.storage.identity.Identity}, with its
+ * Whose storage this is: the {@link io.dotkv.storage.identity.Identity}, with its
  * {@link io.dotkv.storage.identity.Owner}, in an
- * {@link io.dotkv.storage.identity.IdentityStore}, which is a file
- * ({@link io.dotkv.storage.identity.FileIdentityStore}) or, with an engine in memory, memory
- * ({@link io.dotkv.storage.identity.MemoryIdentityStore}).
+ * {@link io.dotkv.storage.identity.IdentityStore}, which is a file beside the engine
+ * ({@link io.dotkv.storage.identity.FileIdentityStore}) or, with an engine in memory, a record in it
+ * ({@link io.dotkv.storage.identity.EngineIdentityStore}).
  */
 @NullMarked
 package io.dotkv.storage.identity;

@@ -312,7 +312,8 @@ public final class LocalStorage implements Storage {
                 settings,
                 environment.clock().monotonicNanos(),
                 hints,
-                new StorageDescription.Load(copies.requests(), queued(), engine.freeBytes(), copies.transfers()),
+                new StorageDescription.Load(
+                        copies.requests(), queued(), engine.freeBytes(), copies.transfers(), engine.room()),
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));
     }
 

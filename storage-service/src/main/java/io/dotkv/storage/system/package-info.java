@@ -1,7 +1,6 @@
 /**
  * Runs the work of a storage on threads: {@link io.dotkv.storage.system.ThreadWorkers}, and for each shard a
- * {@link io.dotkv.storage.system.ThreadDriver}. {@link io.dotkv.storage.system.MemoryProvider} provides the engine in
- * memory.
+ * {@link io.dotkv.storage.system.ThreadDriver}.
  */
 @NullMarked
 package io.dotkv.storage.system;

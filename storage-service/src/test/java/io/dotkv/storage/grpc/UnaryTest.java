@@ -42,6 +42,7 @@ import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageUse;
+import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.wire.AlgebraCodec;
@@ -153,7 +154,8 @@ class UnaryTest {
                         new PeerLag(3, 0, 0, 0, OptionalLong.empty(), OptionalLong.of(8_000_000))),
                 new StorageDescription.Siblings(5, 3, 2),
                 new StorageDescription.Hints(new TreeMap<>(Map.of(4, 17L)), 2_000),
-                new StorageDescription.Load(77_000, 12, 9_000_000_000L, new StorageDescription.Transfers(1, 2, 3, 4)),
+                new StorageDescription.Load(
+                        77_000, 12, 9_000_000_000L, new StorageDescription.Transfers(1, 2, 3, 4), new Room(5, 6, 7)),
                 new StorageDescription.Health(2, 7, 5, true, "a sentence"));
         both.storage.description = Outcome.done(description);
         assertThat(both.remote.call(new Requests.Describe())).isCompletedWithValue(Outcome.done(description));

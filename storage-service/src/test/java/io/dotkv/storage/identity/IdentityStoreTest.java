@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.MemoryEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ class IdentityStoreTest {
     static Stream<IdentityStore> stores() {
         return Stream.of(
                 new MemoryIdentityStore(),
+                new EngineIdentityStore(new MemoryEngine()),
                 new FileIdentityStore(folder.resolve("fresh").resolve("identity"), false));
     }
 

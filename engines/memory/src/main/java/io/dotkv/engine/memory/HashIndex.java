@@ -92,6 +92,14 @@ final class HashIndex {
         return Pages.NONE;
     }
 
+    /** Reads the first slot of a hash, so that it is in the processor's cache. */
+    void prefetch(int hash) {
+        Table table = tableOf(hash);
+        if (table.address != Pages.NONE) {
+            var _ = Pages.acquire(pages.at(table.address), offset(hash));
+        }
+    }
+
     /** The id of a key, also of one that is deleted and still here; or {@link Versions#NO_ID}. */
     int id(int hash, byte[] key) {
         Table table = tableOf(hash);

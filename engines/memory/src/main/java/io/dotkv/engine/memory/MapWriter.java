@@ -3,7 +3,9 @@ package io.dotkv.engine.memory;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * Carries out batches, and does all upkeep of the map between them. No reader sees a change before the epoch that
@@ -21,14 +23,24 @@ final class MapWriter implements Engine.Changes {
 
     private static final long IDLE_COMPACTION_BYTES = 1 << 20;
 
+    /** Puts wait until there are so many, or so many bytes, so that their cache misses in the hash index overlap. */
+    private static final int GROUP_PUTS = 16;
+
+    private static final int GROUP_BYTES = 64 << 10;
+
+    private final List<Put> group = new ArrayList<>(GROUP_PUTS);
     private final Structure map;
     private final long limitBytes;
     private final Deque<Slabs.Slab> draining = new ArrayDeque<>();
     private long keys;
     private long puts;
+    private long groupBytes;
     private long batchBytes;
     private long doubledBytes;
     private long lastMove;
+
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record Put(byte[] key, byte[] value, int hash) {}
 
     MapWriter(Structure map, long limitBytes) {
         this.map = map;
@@ -40,9 +52,11 @@ final class MapWriter implements Engine.Changes {
         boolean isWhole = false;
         try {
             batch.applyTo(this);
+            putGroup();
             isWhole = true;
         } finally {
             if (!isWhole) {
+                group.clear();
                 map.versions.undo(map.epochs.current(), this::unindex);
                 publish();
             }
@@ -61,6 +75,25 @@ final class MapWriter implements Engine.Changes {
 
     @Override
     public void put(byte[] key, byte[] value) {
+        group.add(new Put(key, value, map.index.hash(key)));
+        groupBytes += value.length;
+        if (group.size() == GROUP_PUTS || groupBytes >= GROUP_BYTES) {
+            putGroup();
+        }
+    }
+
+    private void putGroup() {
+        for (Put put : group) {
+            map.index.prefetch(put.hash);
+        }
+        for (Put put : group) {
+            put(put.key, put.value, put.hash);
+        }
+        group.clear();
+        groupBytes = 0;
+    }
+
+    private void put(byte[] key, byte[] value, int hash) {
         if (key.length > Records.MAX_KEY_BYTES) {
             throw new EngineException(
                     "a key has " + key.length + " bytes, and at most " + Records.MAX_KEY_BYTES + " fit");
@@ -68,7 +101,6 @@ final class MapWriter implements Engine.Changes {
         if (map.pages.usedBytes() + key.length + value.length > limitBytes || !map.versions.hasFreeId()) {
             throw new EngineException("the engine has used up its " + (limitBytes >> 20) + " MiB of memory");
         }
-        int hash = map.index.hash(key);
         int id = map.index.id(hash, key);
         if (id != Versions.NO_ID) {
             map.versions.overwrite(id, key, value);
@@ -88,6 +120,7 @@ final class MapWriter implements Engine.Changes {
 
     @Override
     public void delete(byte[] key) {
+        putGroup();
         int id = map.index.id(map.index.hash(key), key);
         if (id != Versions.NO_ID) {
             map.versions.delete(id);
@@ -96,6 +129,7 @@ final class MapWriter implements Engine.Changes {
 
     @Override
     public void deleteRange(byte[] from, byte[] to) {
+        putGroup();
         RangeReader reader = new RangeReader(map, Epoch.UNPUBLISHED, from, to);
         for (RangeReader.Found found = reader.next(); found != null; found = reader.next()) {
             map.versions.delete(found.id());

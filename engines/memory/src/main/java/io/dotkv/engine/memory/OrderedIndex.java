@@ -9,15 +9,15 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of all keys by the order of the keys: {@link Leaf leaves} that divide the key space, and a skip list of them
- * on the heap. Adding a key appends a word to a leaf and reads no other key.
+ * The ids of all keys by the order of the keys: {@link IndexLeaf leaves} that divide the key space, and a skip list of
+ * them on the heap. Adding a key appends a word to a leaf and reads no other key.
  *
  * <p>Leaves that are split or merged are replaced by copies. A reader that is still in an old one finds all keys of its
  * epoch there. Any thread calls {@link #leafOf} and {@link #leafBefore}; the rest is the writer's.
  */
 final class OrderedIndex {
-    private static final int MOST_IN_A_COPY = Leaf.ENTRIES * 3 / 4;
-    private static final int FEW = Leaf.ENTRIES / 8;
+    private static final int MOST_IN_A_COPY = IndexLeaf.ENTRIES * 3 / 4;
+    private static final int FEW = IndexLeaf.ENTRIES / 8;
 
     /** A sorted batch finds its next leaf sooner by so many steps from the last one than by a search. */
     private static final int MOST_STEPS = 6;
@@ -26,8 +26,9 @@ final class OrderedIndex {
     private final Slabs slabs;
     private final Epochs epochs;
     private final IntFunction<byte[]> keyOfId;
-    private final ConcurrentSkipListMap<byte[], Leaf> leaves = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
-    private @Nullable Leaf finger;
+    private final ConcurrentSkipListMap<byte[], IndexLeaf> leaves =
+            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+    private @Nullable IndexLeaf finger;
 
     /** How many keys in a row were found in the leaf of the finger. */
     private int run;
@@ -44,9 +45,9 @@ final class OrderedIndex {
 
     /** The leaf whose range has the key; null while no key was ever added. */
     @Nullable
-    Leaf leafOf(byte[] key) {
+    IndexLeaf leafOf(byte[] key) {
         // A search that overlaps a split or a merge can miss the new leaf.
-        Map.Entry<byte[], Leaf> found;
+        Map.Entry<byte[], IndexLeaf> found;
         do {
             found = leaves.floorEntry(key);
         } while (found != null && !found.getValue().endsAfter(key));
@@ -55,8 +56,8 @@ final class OrderedIndex {
 
     /** The leaf whose range has the keys just below this one; null when there are none. */
     @Nullable
-    Leaf leafBefore(byte[] key) {
-        Map.Entry<byte[], Leaf> found;
+    IndexLeaf leafBefore(byte[] key) {
+        Map.Entry<byte[], IndexLeaf> found;
         do {
             found = leaves.lowerEntry(key);
         } while (found != null && !found.getValue().endsAfter(key) && !Arrays.equals(found.getValue().high, key));
@@ -64,20 +65,20 @@ final class OrderedIndex {
     }
 
     void add(byte[] key, int id) {
-        Leaf leaf = find(key);
+        IndexLeaf leaf = find(key);
         if (leaf.isFull()) {
             makeRoom(leaf, key);
             leaf = find(key);
         }
-        leaf.append(Leaf.entry(Leaf.abbreviate(key, leaf.prefix), id));
+        leaf.append(IndexLeaf.entry(IndexLeaf.abbreviate(key, leaf.prefix), id));
     }
 
     void remove(byte[] key, int id) {
-        Leaf leaf = find(key);
+        IndexLeaf leaf = find(key);
         leaf.strike(id);
         if (leaf.keys <= FEW) {
-            Leaf previous = leaf.previous;
-            Leaf next = leaf.next;
+            IndexLeaf previous = leaf.previous;
+            IndexLeaf next = leaf.next;
             if (previous != null && previous.keys + leaf.keys <= MOST_IN_A_COPY) {
                 merge(previous, leaf);
             } else if (next != null && leaf.keys + next.keys <= MOST_IN_A_COPY) {
@@ -86,13 +87,13 @@ final class OrderedIndex {
         }
     }
 
-    private Leaf find(byte[] key) {
-        Leaf leaf = finger != null && Arrays.compareUnsigned(finger.low, key) <= 0 ? finger : null;
+    private IndexLeaf find(byte[] key) {
+        IndexLeaf leaf = finger != null && Arrays.compareUnsigned(finger.low, key) <= 0 ? finger : null;
         int steps = 0;
         while (leaf != null && !leaf.endsAfter(key)) {
             leaf = ++steps <= MOST_STEPS ? leaf.next : null;
         }
-        run = leaf != null && steps == 0 ? Math.min(run + 1, Leaf.ENTRIES) : 0;
+        run = leaf != null && steps == 0 ? Math.min(run + 1, IndexLeaf.ENTRIES) : 0;
         if (leaf == null) {
             leaf = leafOf(key);
         }
@@ -104,17 +105,17 @@ final class OrderedIndex {
         return leaf;
     }
 
-    private void makeRoom(Leaf full, byte[] key) {
+    private void makeRoom(IndexLeaf full, byte[] key) {
         long[] entries = full.sortedEntries();
         if (entries.length <= MOST_IN_A_COPY) {
             replace(full, full, copy(full.low, full.high, full.prefix, entries));
             return;
         }
         // Keys that come in ascending order would leave half-empty leaves behind.
-        boolean isAscending =
-                run >= FEW && Leaf.abbreviate(key, full.prefix) >= Leaf.abbreviationOf(entries[entries.length - 1]);
+        boolean isAscending = run >= FEW
+                && IndexLeaf.abbreviate(key, full.prefix) >= IndexLeaf.abbreviationOf(entries[entries.length - 1]);
         int cut = isAscending ? entries.length - FEW : entries.length / 2;
-        sortByKey(entries, Leaf.startOfTies(entries, cut - 1), Leaf.endOfTies(entries, cut));
+        sortByKey(entries, IndexLeaf.startOfTies(entries, cut - 1), IndexLeaf.endOfTies(entries, cut));
         byte[] above = keyOf(entries[cut]);
         byte[] separator = Arrays.copyOf(above, Arrays.mismatch(keyOf(entries[cut - 1]), above) + 1);
         replace(
@@ -133,8 +134,8 @@ final class OrderedIndex {
         }
     }
 
-    private void merge(Leaf left, Leaf right) {
-        int prefix = Leaf.commonPrefix(left.low, right.high);
+    private void merge(IndexLeaf left, IndexLeaf right) {
+        int prefix = IndexLeaf.commonPrefix(left.low, right.high);
         long[] entries = LongStream.concat(
                         LongStream.of(abbreviated(left.entries(), left.prefix, prefix)),
                         LongStream.of(abbreviated(right.entries(), right.prefix, prefix)))
@@ -143,13 +144,13 @@ final class OrderedIndex {
     }
 
     /** A new leaf. It takes a longer prefix only when abbreviations often tie, since that reads all its keys. */
-    private Leaf copy(byte[] low, byte @Nullable [] high, int prefix, long[] entries) {
+    private IndexLeaf copy(byte[] low, byte @Nullable [] high, int prefix, long[] entries) {
         int ties = 0;
         for (int index = 1; index < entries.length; index++) {
-            ties += Leaf.abbreviationOf(entries[index - 1]) == Leaf.abbreviationOf(entries[index]) ? 1 : 0;
+            ties += IndexLeaf.abbreviationOf(entries[index - 1]) == IndexLeaf.abbreviationOf(entries[index]) ? 1 : 0;
         }
-        int chosen = ties > entries.length / 2 ? Leaf.commonPrefix(low, high) : prefix;
-        Leaf leaf = new Leaf(low, high, chosen, pages, slabs.allocateLeaf());
+        int chosen = ties > entries.length / 2 ? IndexLeaf.commonPrefix(low, high) : prefix;
+        IndexLeaf leaf = new IndexLeaf(low, high, chosen, pages, slabs.allocateLeaf());
         for (long entry : abbreviated(entries, prefix, chosen)) {
             leaf.append(entry);
         }
@@ -158,14 +159,15 @@ final class OrderedIndex {
 
     private long[] abbreviated(long[] entries, int oldPrefix, int prefix) {
         for (int index = 0; index < entries.length && prefix != oldPrefix; index++) {
-            entries[index] = Leaf.entry(Leaf.abbreviate(keyOf(entries[index]), prefix), Leaf.idOf(entries[index]));
+            entries[index] = IndexLeaf.entry(
+                    IndexLeaf.abbreviate(keyOf(entries[index]), prefix), IndexLeaf.idOf(entries[index]));
         }
         return entries;
     }
 
     /** Replaces one leaf, or two neighbours. At each step the skip list has a leaf for every key. */
-    private void replace(Leaf first, Leaf last, Leaf... copies) {
-        Leaf following = last.next;
+    private void replace(IndexLeaf first, IndexLeaf last, IndexLeaf... copies) {
+        IndexLeaf following = last.next;
         for (int index = copies.length - 1; index >= 0; index--) {
             link(copies[index], following);
             following = copies[index];
@@ -180,7 +182,7 @@ final class OrderedIndex {
         finger = copies[0];
     }
 
-    private static void link(@Nullable Leaf left, @Nullable Leaf right) {
+    private static void link(@Nullable IndexLeaf left, @Nullable IndexLeaf right) {
         if (left != null) {
             left.next = right;
         }
@@ -189,12 +191,12 @@ final class OrderedIndex {
         }
     }
 
-    private void retire(Leaf leaf) {
+    private void retire(IndexLeaf leaf) {
         long address = leaf.address;
         epochs.retire(() -> slabs.free(address));
     }
 
     private byte[] keyOf(long entry) {
-        return keyOfId.apply(Leaf.idOf(entry));
+        return keyOfId.apply(IndexLeaf.idOf(entry));
     }
 }

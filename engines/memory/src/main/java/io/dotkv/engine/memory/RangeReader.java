@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * it comes to. The caller keeps the epoch entered. One thread at a time.
  */
 final class RangeReader {
-    private static final Comparator<Found> BY_KEY = Comparator.comparing(Found::key, Arrays::compareUnsigned);
+    private static final Comparator<Found> BY_KEY = (one, other) -> Arrays.compareUnsigned(one.key, other.key);
 
     /** An estimate reads every key of so many leaves, and of the others a few. */
     private static final int EXACT_LEAVES = 8;
@@ -29,7 +29,7 @@ final class RangeReader {
     private final byte[] from;
     private final byte[] to;
 
-    private @Nullable Leaf leaf;
+    private @Nullable IndexLeaf leaf;
     private long[] entries = {};
     private int nextEntry;
     private Iterator<Found> ties = Collections.emptyIterator();
@@ -61,7 +61,7 @@ final class RangeReader {
                     return found;
                 }
             } else if (nextEntry < entries.length) {
-                int end = Leaf.endOfTies(entries, nextEntry);
+                int end = IndexLeaf.endOfTies(entries, nextEntry);
                 ties = visible(entries, nextEntry, end).iterator();
                 nextEntry = end;
             } else if (rest != null && isBelow(rest, to)) {
@@ -83,7 +83,7 @@ final class RangeReader {
     @Nullable
     Found seekBefore(byte[] key) {
         byte[] bound = isBelow(key, to) ? key : to;
-        for (Leaf each; isBelow(from, bound) && (each = map.order.leafBefore(bound)) != null; bound = each.low) {
+        for (IndexLeaf each; isBelow(from, bound) && (each = map.order.leafBefore(bound)) != null; bound = each.low) {
             Found found = lastBelow(each, bound);
             if (found != null) {
                 return seek(isBelow(found.key, from) ? to : found.key);
@@ -92,11 +92,11 @@ final class RangeReader {
         return seek(to);
     }
 
-    private @Nullable Found lastBelow(Leaf each, byte[] bound) {
+    private @Nullable Found lastBelow(IndexLeaf each, byte[] bound) {
         long[] sorted = each.sortedEntries();
-        int end = position(sorted, Leaf.entry(Leaf.abbreviate(bound, each.prefix), Integer.MAX_VALUE));
+        int end = position(sorted, IndexLeaf.entry(IndexLeaf.abbreviate(bound, each.prefix), Integer.MAX_VALUE));
         while (end > 0) {
-            int start = Leaf.startOfTies(sorted, end - 1);
+            int start = IndexLeaf.startOfTies(sorted, end - 1);
             for (Found found : visible(sorted, start, end).reversed()) {
                 if (isBelow(found.key, bound)) {
                     return found;
@@ -111,7 +111,7 @@ final class RangeReader {
     long estimateBytes() {
         long bytes = 0;
         byte[] start = from;
-        Leaf each;
+        IndexLeaf each;
         for (int seen = 0; start != null && isBelow(start, to) && (each = map.order.leafOf(start)) != null; seen++) {
             if (seen >= EXACT_LEAVES && !each.endsAfter(to)) {
                 bytes += sampleBytes(each.entries());
@@ -129,7 +129,7 @@ final class RangeReader {
     private long sampleBytes(long[] all) {
         long bytes = 0;
         for (int sample = 0; sample < SAMPLES && all.length > 0; sample++) {
-            long record = map.versions.visible(Leaf.idOf(all[all.length * sample / SAMPLES]), epoch);
+            long record = map.versions.visible(IndexLeaf.idOf(all[all.length * sample / SAMPLES]), epoch);
             bytes += record == Pages.NONE ? 0 : map.records.bytes(record);
         }
         return bytes * all.length / SAMPLES;
@@ -142,7 +142,7 @@ final class RangeReader {
     }
 
     private void enter(byte[] key) {
-        Leaf entered = leaf;
+        IndexLeaf entered = leaf;
         if (entered == null || isBelow(key, entered.low) || !entered.endsAfter(key)) {
             entered = map.order.leafOf(key);
             if (entered == null) {
@@ -152,7 +152,7 @@ final class RangeReader {
             leaf = entered;
             entries = entered.sortedEntries();
         }
-        nextEntry = position(entries, Leaf.entry(Leaf.abbreviate(key, entered.prefix), Versions.NO_ID));
+        nextEntry = position(entries, IndexLeaf.entry(IndexLeaf.abbreviate(key, entered.prefix), Versions.NO_ID));
         least = key;
         rest = entered.high;
     }
@@ -165,7 +165,7 @@ final class RangeReader {
     private List<Found> visible(long[] all, int start, int end) {
         List<Found> visible = new ArrayList<>(end - start);
         for (int index = start; index < end; index++) {
-            int id = Leaf.idOf(all[index]);
+            int id = IndexLeaf.idOf(all[index]);
             long record = map.versions.visible(id, epoch);
             if (record != Pages.NONE) {
                 visible.add(new Found(map.records.key(record), id, record));

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param limit all of it
  * @param heap Java's heap, which the start script sets to three eighths; requests, rows and answers in flight share it
- * @param blockCache the engine's blocks, indexes and filters
+ * @param blockCache the engine's blocks, indexes and filters, or its data if that is in memory
  * @param memtables the engine's writes that are not in a file yet
  * @param network buffers of messages that come in or have not gone out; the start script sets an eighth
  */
@@ -26,6 +26,9 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     private static final long MIN_BLOCK_CACHE = 8L << 20;
     private static final long MAX_MEMTABLES = 256L << 20;
     private static final long MAX_NETWORK = 1L << 30;
+    private static final long MAX_HEAP_BESIDE_DATA = 1L << 30;
+    private static final long MAX_MEMTABLES_BESIDE_DATA = 64L << 20;
+    private static final long MIN_DATA = 64L << 20;
     private static final long BASE_HEAP = 152L << 20;
     private static final int CONNECTIONS_PER_NETWORK_MIB = 80;
 
@@ -75,8 +78,35 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return new MemoryPlan(limit, heap, blockCache, memtables, network);
     }
 
+    /**
+     * Divides a limit for an engine that keeps its data in memory, off the heap. {@link #blockCache} is then for the
+     * data. Only the heap that requests need is counted and shared out: whoever made the heap larger meant that for the
+     * data.
+     *
+     * @throws IllegalArgumentException as {@link #of}, which explains the parameters
+     */
+    public static MemoryPlan ofDataInMemory(
+            Optional<Long> wished, long usual, long available, long heap, int maxValueBytes) {
+        long limit = wished.orElse(Math.min(available, Math.max(usual, heap / 3 * 8)));
+        checkHeap(limit, heap, maxValueBytes);
+        long memtables = Math.min(limit / 64, MAX_MEMTABLES_BESIDE_DATA);
+        long network = Math.min(limit / 8, MAX_NETWORK);
+        long left = limit - limit / 16 - MACHINE - memtables - network;
+        long usualHeap = Math.min(limit * 3 / 16, MAX_HEAP_BESIDE_DATA);
+        long counted = Math.min(heap, Math.max(leastHeap(maxValueBytes), Math.min(usualHeap, left - heap)));
+        if (left - counted < MIN_DATA) {
+            throw new IllegalArgumentException("a node of " + (limit >> 20) + " MiB has no room for data: give it "
+                    + "--memory-mib " + leastMib(maxValueBytes) + " or more");
+        }
+        return new MemoryPlan(limit, counted, left - counted, memtables, network);
+    }
+
+    private static long leastHeap(int maxValueBytes) {
+        return BASE_HEAP + (long) COPIES_OF_VALUE * maxValueBytes;
+    }
+
     private static void checkHeap(long limit, long heap, int maxValueBytes) {
-        long leastHeap = BASE_HEAP + (long) COPIES_OF_VALUE * maxValueBytes;
+        long leastHeap = leastHeap(maxValueBytes);
         // Java does not count a survivor space, which is a thirty-sixth.
         if (heap + heap / 32 < leastHeap) {
             throw new IllegalArgumentException(String.format(
@@ -93,7 +123,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
 
     /** The least memory of a node, in MiB. */
     static long leastMib(int maxValueBytes) {
-        long leastHeapMib = (BASE_HEAP + (long) COPIES_OF_VALUE * maxValueBytes + (1 << 20) - 1) >> 20;
+        long leastHeapMib = (leastHeap(maxValueBytes) + (1 << 20) - 1) >> 20;
         return Math.max(512, (leastHeapMib * 8 + 2) / 3);
     }
 

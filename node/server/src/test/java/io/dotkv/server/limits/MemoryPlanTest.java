@@ -72,6 +72,30 @@ final class MemoryPlanTest {
                 .hasMessageContaining("do not fit into 3000 MiB");
     }
 
+    @Test
+    void dataInMemoryGetsNearlyAsMuchAsTheLargestHeapThatFitsBesideTheOtherParts() {
+        for (long mib = 1024; mib < 100_000; mib += mib / 7) {
+            long largest = mib - 112 - 8 - Math.min(mib / 12, 256) - Math.min(mib / 8, 1024);
+            for (long heap : new long[] {192, mib * 3 / 8, largest}) {
+                MemoryPlan plan = MemoryPlan.ofDataInMemory(Optional.of(mib * MIB), 0, 0, heap * MIB, VALUE);
+                assertThat(plan.blockCache()).as("%s", plan).isGreaterThan((heap - 176) * MIB * 9 / 10);
+                assertThat(plan.heap() + plan.blockCache() + plan.memtables() + plan.network())
+                        .isLessThan(plan.limit() - 112 * MIB);
+            }
+        }
+    }
+
+    @Test
+    void dataInMemoryGetsWhatTheHeapLeavesOrTheNodeIsRefused() {
+        assertThat(MemoryPlan.ofDataInMemory(Optional.empty(), 1024 * MIB, 9000 * MIB, 192 * MIB, VALUE))
+                .isEqualTo(new MemoryPlan(1024 * MIB, 192 * MIB, 512 * MIB, 16 * MIB, 128 * MIB));
+        assertThat(MemoryPlan.ofDataInMemory(Optional.empty(), 1024 * MIB, 9000 * MIB, 3072 * MIB, VALUE)
+                        .blockCache())
+                .isGreaterThan(3072 * MIB);
+        assertThatThrownBy(() -> MemoryPlan.ofDataInMemory(Optional.of(600 * MIB), 0, 0, 600 * MIB, 16 << 20))
+                .hasMessageContaining("no room for data: give it --memory-mib 1430");
+    }
+
     private static MemoryPlan of(long limitMib, long heapMib, int maxValueBytes) {
         Wishes wishes = new Wishes(Optional.of(limitMib * MIB), Optional.empty(), Optional.empty());
         return MemoryPlan.of(wishes, 1024 * MIB, 1L << 40, heapMib * MIB, maxValueBytes);

@@ -107,6 +107,16 @@ final class StorageMetrics {
                         "By",
                         "Free space on the disk.",
                         it -> it.freeBytes() == Long.MAX_VALUE ? Double.NaN : it.freeBytes())
+                .gauge(
+                        "dotkv.storage.memory.used",
+                        "By",
+                        "Memory that the keys of the log engine, or the data of the memory engine, take.",
+                        it -> it.room().isLimited() ? it.room().usedBytes() : Double.NaN)
+                .gauge(
+                        "dotkv.storage.memory.capacity",
+                        "By",
+                        "Used memory from which on writes that add data are refused.",
+                        it -> it.room().isLimited() ? it.room().capacityBytes() : Double.NaN)
                 .counter(
                         "dotkv.storage.calls",
                         "",

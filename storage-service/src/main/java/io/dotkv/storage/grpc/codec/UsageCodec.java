@@ -8,6 +8,7 @@ import io.dotkv.proto.storage.v1.PartitionUsage;
 import io.dotkv.proto.storage.v1.Transfers;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageUse;
+import io.dotkv.storage.api.engine.Room;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -46,6 +47,12 @@ public final class UsageCodec {
         if (load.freeBytes() < Long.MAX_VALUE) {
             encoded.setFreeBytes(load.freeBytes());
         }
+        if (load.room().isLimited()) {
+            encoded.getRoomBuilder()
+                    .setUsedBytes(load.room().usedBytes())
+                    .setCapacityBytes(load.room().capacityBytes())
+                    .setReserveBytes(load.room().reserveBytes());
+        }
         encoded.getTransfersBuilder()
                 .setBytesIn(load.transfers().bytesIn())
                 .setPartitionsIn(load.transfers().partitionsIn())
@@ -64,6 +71,12 @@ public final class UsageCodec {
                         transfers.getBytesIn(),
                         transfers.getPartitionsIn(),
                         transfers.getBytesOut(),
-                        transfers.getPartitionsOut()));
+                        transfers.getPartitionsOut()),
+                load.hasRoom()
+                        ? new Room(
+                                load.getRoom().getUsedBytes(),
+                                load.getRoom().getCapacityBytes(),
+                                load.getRoom().getReserveBytes())
+                        : Room.UNLIMITED);
     }
 }

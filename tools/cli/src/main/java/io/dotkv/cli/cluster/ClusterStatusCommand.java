@@ -22,6 +22,8 @@ import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.cluster.v1.MovePhase;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.KeptHints;
+import io.dotkv.proto.storage.v1.Load;
+import io.dotkv.proto.storage.v1.Room;
 import io.dotkv.proto.storage.v1.StorageHealth;
 import java.util.Collection;
 import java.util.List;
@@ -183,6 +185,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 }
                 table(seen, lags).printTo(console.out());
                 seen.members().forEach(this::tellDamage);
+                seen.members().forEach(this::tellIfFull);
                 seen.members()
                         .forEach(report -> report.storage()
                                 .flatMap(storage -> hints(report.node(), storage))
@@ -287,8 +290,27 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 Integer.toString(storage.getPartitions() - storage.getPartitionsNotVoting()),
                 lag,
                 String.format(Locale.ROOT, "%,.1f MB", storage.getDiskBytes() / 1e6),
-                storage.getEngine() + ", " + storage.getDurability(),
+                storage.getEngine() + ", " + storage.getDurability() + fullness(storage.getLoad()),
                 storage.getVersion().isEmpty() ? "-" : storage.getVersion());
+    }
+
+    private static String fullness(Load load) {
+        Room room = load.getRoom();
+        return load.hasRoom()
+                ? ", " + 100 * room.getUsedBytes() / Math.max(1, room.getCapacityBytes()) + " % full"
+                : "";
+    }
+
+    private void tellIfFull(NodeReport report) {
+        report.storage()
+                .map(DescribeResponse::getLoad)
+                .filter(Load::hasRoom)
+                .map(Load::getRoom)
+                .filter(room -> room.getUsedBytes() >= room.getCapacityBytes())
+                .ifPresent(room -> console.out()
+                        .println(report.node() + " has used up its " + DisplayText.size(room.getCapacityBytes())
+                                + " of memory for data, and refuses writes that add data. Delete keys, add nodes, "
+                                + "or restart it with more --memory-mib."));
     }
 
     private void tellDamage(NodeReport report) {

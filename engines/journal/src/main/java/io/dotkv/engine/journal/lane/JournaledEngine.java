@@ -204,6 +204,16 @@ public final class JournaledEngine extends ForwardingEngine {
         return checkpoints.isStalled();
     }
 
+    /** What was removed frees nothing while it is in a memtable, and a full engine gets too few writes to fill one. */
+    @Override
+    public @Nullable String whyFull() {
+        String why = behind.whyFull();
+        if (why != null) {
+            lanes.forEach(Lane::checkpointSoon);
+        }
+        return why;
+    }
+
     @Override
     public long diskBytes() {
         return behind.diskBytes() + lanes.stream().mapToLong(Lane::diskBytes).sum();
@@ -240,17 +250,25 @@ public final class JournaledEngine extends ForwardingEngine {
         return LaneStatistics.of(behind.statistics(), lanes, budget, checkpoints);
     }
 
-    /** Writes a last checkpoint, unless a write has failed, so that the next start has nothing to replay. */
+    /**
+     * Writes a last checkpoint, unless a write has failed, so that the next start has nothing to replay.
+     *
+     * @throws EngineException when there are no journals and the engine behind lacks writes. All is closed even so
+     */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
             return;
         }
         try {
-            if (checkpoints.isSound()) {
+            if (checkpoints.isSound() || !behind.isDurable()) {
+                checkpoints.checkSound();
                 withEmptyTables(lanes, checkpoints::close);
             }
         } catch (EngineException e) {
+            if (!behind.isDurable()) {
+                throw e;
+            }
             LOG.warn("The last checkpoint failed; the next start replays the journal: {}", e.getMessage());
         } finally {
             checkpoints.close();

@@ -150,6 +150,19 @@ final class Lane {
         });
     }
 
+    /** Seals the open table, unless the lane is busy. Does not wait. */
+    void checkpointSoon() {
+        if (lock.tryLock()) {
+            try {
+                if (tables != null && sealed == null && !tables().open().isEmpty()) {
+                    sealForLater();
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
     private void sealForLater() {
         seal();
         checkpoints.later(this::checkpoint, 0);

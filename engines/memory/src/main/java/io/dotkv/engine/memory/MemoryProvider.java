@@ -1,21 +1,17 @@
-package io.dotkv.storage.system;
+package io.dotkv.engine.memory;
 
-import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Provides the {@link MemoryEngine}. Its place in the folder is a file without content. */
+/** Provides the {@link OffHeapEngine}. */
 public final class MemoryProvider implements EngineProvider {
-    private static final int FORMAT = 1;
-
     @Override
     public String name() {
-        return MemoryEngine.NAME;
+        return OffHeapMap.NAME;
     }
 
     @Override
@@ -25,8 +21,7 @@ public final class MemoryProvider implements EngineProvider {
 
     @Override
     public Engine open(EngineSettings settings) throws IOException {
-        new DurableFile(settings.directory(), FORMAT).write(new byte[0]);
-        return new MemoryEngine();
+        return OffHeapEngine.open(settings);
     }
 
     @Override

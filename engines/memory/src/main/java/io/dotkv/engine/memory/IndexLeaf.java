@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Entries are appended and struck out, and never move. Any thread reads; the writer changes it.
  */
-final class Leaf {
+final class IndexLeaf {
     static final int ENTRIES = Slabs.BLOCK_BYTES / Long.BYTES;
 
     private static final long END = 0;
@@ -32,15 +32,15 @@ final class Leaf {
     private final MemorySegment page;
 
     @Nullable
-    Leaf previous;
+    IndexLeaf previous;
 
     @Nullable
-    Leaf next;
+    IndexLeaf next;
 
     int keys;
     private int taken;
 
-    Leaf(byte[] low, byte @Nullable [] high, int prefix, Pages pages, long address) {
+    IndexLeaf(byte[] low, byte @Nullable [] high, int prefix, Pages pages, long address) {
         this.low = low;
         this.high = high;
         this.prefix = prefix;
