@@ -16,9 +16,9 @@ import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.replication.FixedCluster;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.local.LocalReplication;
-import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.UnreachableStorage;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Outcome;
@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Test;
 class PendingReadTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Dot DOT = new Dot(new Actor(1, 1), 1);
-    private static final Row ROW = new Row(List.of(new Leaf(DOT, Bytes.EMPTY, HybridTime.ZERO, Bytes.utf8("v"))), DotSet.of(DOT));
+    private static final Row ROW =
+            new Row(List.of(new Leaf(DOT, Bytes.EMPTY, HybridTime.ZERO, Bytes.utf8("v"))), DotSet.of(DOT));
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final Replica own = new Replica();
@@ -46,7 +47,8 @@ class PendingReadTest {
             Optional.of(own),
             (_, _) -> Optional.of(peers),
             member -> {},
-            new ReplicationPorts(time, time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
+            new ReplicationPorts(
+                    time, time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, why -> {}));
 
     @AfterEach
     void close() {

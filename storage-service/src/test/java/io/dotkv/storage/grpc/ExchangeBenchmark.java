@@ -30,7 +30,7 @@ import java.util.function.LongFunction;
  */
 final class ExchangeBenchmark {
     private static final int CALLS_PER_ROUND = 100_000;
-    private static final long TIMEOUT_NANOS = 50_000_000_000L;
+    private static final long TIMEOUT_NANOS = 600_000_000_000L;
     private static final String REQUEST_ID = "0f8fad5b-d9cb-469f-a165-70867728950e";
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
