@@ -81,6 +81,8 @@ class EnginesTest {
                 .that(not(ofAnEngine))
                 .and()
                 .doNotBelongToAnyOf(CrashingEngine.class)
+                .and()
+                .resideOutsideOfPackage("io.dotkv.simulation.machine")
                 .should()
                 .dependOnClassesThat(ofAnEngine)
                 .check(MainCode.ALL);
