@@ -107,7 +107,12 @@ final class GuardedNode implements AutoCloseable {
         Stream.of(
                         security.service(),
                         new Members(),
-                        new ReplicationGrpcService(rpcs, () -> "id", new ByteBudget(1 << 20), () -> Runnable::run),
+                        new ReplicationGrpcService(
+                                rpcs,
+                                new StrictGrpcService(rpcs),
+                                () -> "id",
+                                new ByteBudget(1 << 20),
+                                () -> Runnable::run),
                         new StrictGrpcService(rpcs),
                         new LockGrpcService(rpcs),
                         new FeedGrpcService(rpcs),

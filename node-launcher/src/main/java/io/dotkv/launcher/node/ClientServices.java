@@ -45,14 +45,15 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
+        StrictGrpcService strict = new StrictGrpcService(rpcs);
         return List.of(
                 LayerService.of(
                         new ReplicationGrpcService(
-                                rpcs, new RequestIds(ports.random()), answers, ports.loops()::current),
+                                rpcs, strict, new RequestIds(ports.random()), answers, ports.loops()::current),
                         self,
                         new LayoutHeader(local::layoutVersion),
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
-                LayerService.of(new StrictGrpcService(rpcs), self),
+                LayerService.of(strict, self),
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),
                 LayerService.of(new FeedGrpcService(rpcs), self, unread));

@@ -108,12 +108,36 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
                         part, service.update(request.getUpdate(), deadlineNanos), PipelineResponse.Builder::setUpdate);
             case READ ->
                 slot.serve(part, service.read(request.getRead(), deadlineNanos), PipelineResponse.Builder::setRead);
+            case STRICT_GET ->
+                slot.serve(
+                        part,
+                        service.strict().get(request.getStrictGet(), deadlineNanos),
+                        PipelineResponse.Builder::setStrictGet);
+            case STRICT_PUT ->
+                slot.serve(
+                        part,
+                        service.strict().put(request.getStrictPut(), deadlineNanos),
+                        PipelineResponse.Builder::setStrictPut);
+            case STRICT_DELETE ->
+                slot.serve(
+                        part,
+                        service.strict().delete(request.getStrictDelete(), deadlineNanos),
+                        PipelineResponse.Builder::setStrictDelete);
+            case STRICT_INCREMENT ->
+                slot.serve(
+                        part,
+                        service.strict().increment(request.getStrictIncrement(), deadlineNanos),
+                        PipelineResponse.Builder::setStrictIncrement);
+            case STRICT_BATCH ->
+                slot.serve(
+                        part,
+                        service.strict().batch(request.getStrictBatch(), deadlineNanos),
+                        PipelineResponse.Builder::setStrictBatch);
             case OPERATION_NOT_SET ->
                 slot.failed(Status.newBuilder()
                         .setCode(Code.INVALID_ARGUMENT_VALUE)
-                        .setMessage(
-                                "Operation " + Long.toUnsignedString(request.getId())
-                                        + " was refused and nothing was done: it is neither a put, nor a get, nor a delete, nor an update, nor a read.")
+                        .setMessage("Operation " + Long.toUnsignedString(request.getId())
+                                + " was refused and nothing was done: it names no operation that this node knows.")
                         .build());
         }
     }
@@ -125,6 +149,11 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             case DELETE -> RPC + "/Delete";
             case UPDATE -> RPC + "/Update";
             case READ -> RPC + "/Read";
+            case STRICT_GET -> RPC + "/StrictGet";
+            case STRICT_PUT -> RPC + "/StrictPut";
+            case STRICT_DELETE -> RPC + "/StrictDelete";
+            case STRICT_INCREMENT -> RPC + "/StrictIncrement";
+            case STRICT_BATCH -> RPC + "/StrictBatch";
             case OPERATION_NOT_SET -> RPC;
         };
     }

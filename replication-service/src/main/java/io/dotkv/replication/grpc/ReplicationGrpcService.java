@@ -49,6 +49,7 @@ public final class ReplicationGrpcService implements BindableService {
 
     private final Rpcs rpcs;
     private final ReplicationRequestCodec codec;
+    private final StrictDecoder strict;
     private final ByteBudget room;
     private final Supplier<Executor> loop;
 
@@ -57,11 +58,13 @@ public final class ReplicationGrpcService implements BindableService {
      * @param room for the answers that the clients of pipelines have not read
      * @param loop gives the event loop of the calling thread
      */
-    public ReplicationGrpcService(Rpcs rpcs, Supplier<String> requestIds, ByteBudget room, Supplier<Executor> loop) {
+    public ReplicationGrpcService(
+            Rpcs rpcs, StrictDecoder strict, Supplier<String> requestIds, ByteBudget room, Supplier<Executor> loop) {
         this.loop = loop;
         this.rpcs = rpcs;
         this.codec = new ReplicationRequestCodec(
                 rpcs.settings().maxValueBytes(), rpcs.settings().isSloppy(), requestIds, rpcs.clock()::wallMillis);
+        this.strict = strict;
         this.room = room;
     }
 
@@ -92,6 +95,10 @@ public final class ReplicationGrpcService implements BindableService {
     /** The event loop of the calling thread. */
     Executor loop() {
         return loop.get();
+    }
+
+    StrictDecoder strict() {
+        return strict;
     }
 
     Decoded<AppliedWrite, PutResponse> put(PutRequest request, long deadlineNanos) {

@@ -9,6 +9,7 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.batch.BatchingApi;
 import io.dotkv.replication.grpc.stream.StreamBudget;
+import io.dotkv.replication.strict.grpc.StrictGrpcService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -41,7 +42,8 @@ public final class Served implements AutoCloseable {
         Supplier<String> requestIds = () -> "made-" + ids.incrementAndGet();
         try {
             server = InProcessServerBuilder.forName(name)
-                    .addService(new ReplicationGrpcService(rpcs, requestIds, room, () -> Runnable::run))
+                    .addService(new ReplicationGrpcService(
+                            rpcs, new StrictGrpcService(rpcs), requestIds, room, () -> Runnable::run))
                     .build()
                     .start();
         } catch (IOException e) {

@@ -16,25 +16,31 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
     private static final int ID = 1;
     private static final int REQUEST_PUT = 3;
     private static final int REQUEST_GET = 4;
+    private static final int REQUEST_STRICT_PUT = 11;
     private static final int RESPONSE_PUT = 2;
     private static final int RESPONSE_GET = 3;
+    private static final int RESPONSE_STRICT_PUT = 9;
 
     private final DotKvMessages messages = new DotKvMessages();
     private final ProtoWriter request = new ProtoWriter();
     private final LongObjectHashMap<Operation> waiting = new LongObjectHashMap<>(1024);
     private final GrpcConnection connection;
+    private final boolean isStrict;
     private @Nullable ClientCall<byte[], byte[]> stream;
     private long lastId;
 
-    DotKvPipeline(GrpcConnection connection) {
+    DotKvPipeline(GrpcConnection connection, boolean isStrict) {
         this.connection = connection;
+        this.isStrict = isStrict;
     }
 
     @Override
     public void send(Operation operation) {
         waiting.put(++lastId, operation);
         request.clear().number(ID, lastId);
-        if (operation.isGet()) {
+        if (isStrict) {
+            request.message(REQUEST_STRICT_PUT, messages.strictPut(operation));
+        } else if (operation.isGet()) {
             request.message(REQUEST_GET, messages.get(operation));
         } else {
             request.message(REQUEST_PUT, messages.put(operation));
@@ -52,7 +58,7 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
         Operation operation = waiting.remove(result.number());
         result.next();
         switch (result.field()) {
-            case RESPONSE_PUT -> operation.stored();
+            case RESPONSE_PUT, RESPONSE_STRICT_PUT -> operation.stored();
             case RESPONSE_GET -> operation.found(DotKvMessages.valueBytes(result.message()));
             default -> operation.failed(new String(message, StandardCharsets.US_ASCII));
         }

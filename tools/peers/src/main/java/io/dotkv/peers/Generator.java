@@ -63,7 +63,8 @@ public final class Generator {
     private Target connect(String protocol, int port, boolean isFirst)
             throws InterruptedException, ExecutionException, TimeoutException {
         return switch (protocol) {
-            case "pipeline" -> new DotKvPipeline(new GrpcConnection(port, loop));
+            case "pipeline" -> new DotKvPipeline(new GrpcConnection(port, loop), false);
+            case "strict-pipeline" -> new DotKvPipeline(new GrpcConnection(port, loop), true);
             case "unary" -> new DotKvCalls(new GrpcConnection(port, loop), false);
             case "strict-unary" -> new DotKvCalls(new GrpcConnection(port, loop), true);
             case "etcd" -> new EtcdCalls(new GrpcConnection(port, loop));

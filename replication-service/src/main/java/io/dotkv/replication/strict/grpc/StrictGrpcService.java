@@ -22,6 +22,7 @@ import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.StrictDecoder;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -29,7 +30,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 
 /** Offers strict keys and sequences over gRPC. */
-public record StrictGrpcService(Rpcs rpcs) implements BindableService {
+public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDecoder {
 
     private static final int MAX_NUMBERS = 1_000_000;
     private static final int DEFAULT_GROUPS = 256;
@@ -49,7 +50,8 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService {
                 .build();
     }
 
-    private Decoded<?, GetResponse> get(GetRequest request, long deadlineNanos) {
+    @Override
+    public Decoded<?, GetResponse> get(GetRequest request, long deadlineNanos) {
         RequestCheck check = new RequestCheck("The strict read");
         return Decoded.read(
                 check.passed(new StrictOperation.Get(check.name("key", request.getKey()), deadlineNanos)),
@@ -59,7 +61,8 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService {
     }
 
     /** Only a request with a condition is shown the value, so that one without needs no role to read. */
-    private Decoded<?, PutResponse> put(PutRequest request, long deadlineNanos) {
+    @Override
+    public Decoded<?, PutResponse> put(PutRequest request, long deadlineNanos) {
         return Decoded.write(
                 codec().add(request).operation(request.hasOnlyIf(), request.getRequestId(), deadlineNanos), verdict -> {
                     PutResponse.Builder response = PutResponse.newBuilder()
@@ -70,7 +73,8 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService {
                 });
     }
 
-    private Decoded<?, DeleteResponse> delete(DeleteRequest request, long deadlineNanos) {
+    @Override
+    public Decoded<?, DeleteResponse> delete(DeleteRequest request, long deadlineNanos) {
         return Decoded.write(
                 codec().add(request).operation(request.hasOnlyIf(), request.getRequestId(), deadlineNanos), verdict -> {
                     DeleteResponse.Builder response = DeleteResponse.newBuilder()
@@ -81,7 +85,8 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService {
                 });
     }
 
-    private Decoded<?, IncrementResponse> increment(IncrementRequest request, long deadlineNanos) {
+    @Override
+    public Decoded<?, IncrementResponse> increment(IncrementRequest request, long deadlineNanos) {
         return Decoded.write(codec().add(request).operation(true, request.getRequestId(), deadlineNanos), verdict -> {
             IncrementResponse.Builder response = IncrementResponse.newBuilder()
                     .setResult(TransactionCodec.result(verdict))
@@ -102,7 +107,8 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService {
         });
     }
 
-    private Decoded<?, BatchResponse> batch(BatchRequest request, long deadlineNanos) {
+    @Override
+    public Decoded<?, BatchResponse> batch(BatchRequest request, long deadlineNanos) {
         return Decoded.write(
                 codec().add(request).operation(true, request.getRequestId(), deadlineNanos),
                 verdict -> BatchResponse.newBuilder()
