@@ -7,9 +7,11 @@ import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.Transaction;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A linearizable operation on strict keys or a sequence. */
 public sealed interface StrictOperation<R> extends Operation<R> {
@@ -53,10 +55,11 @@ public sealed interface StrictOperation<R> extends Operation<R> {
 
         /** The groups of its keys. It is refused unless that is one. */
         public List<Bytes> groups() {
-            return access().stream()
-                    .map(each -> KeySpace.groupOf(each.key().orElseThrow()))
-                    .distinct()
-                    .toList();
+            Set<Bytes> groups = LinkedHashSet.newLinkedHashSet(1);
+            shown.forEach(key -> groups.add(KeySpace.groupOf(key)));
+            transaction.conditions().forEach(condition -> groups.add(KeySpace.groupOf(condition.key())));
+            transaction.changes().forEach(change -> groups.add(KeySpace.groupOf(change.key())));
+            return List.copyOf(groups);
         }
     }
 

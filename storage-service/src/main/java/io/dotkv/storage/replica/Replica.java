@@ -25,7 +25,6 @@ import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.HistoryWriter;
@@ -49,7 +48,6 @@ import io.dotkv.storage.strict.GroupProposer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -489,13 +487,11 @@ public final class Replica {
     /** The last flush is durable: readers may see it. */
     public void written() {
         Staging staging = rows.staging();
-        Set<Key> groups = staging.hasGroups()
-                ? staging.keys().stream().filter(KeySpace::isGroup).collect(Collectors.toSet())
-                : Set.of();
+        Set<Key> changed = staging.hasGroups() ? staging.keys() : Set.of();
         staging.clear();
         rows.writes().written();
         catchUp.written();
         readers.show(present());
-        proposer.waits().changed(groups);
+        proposer.waits().changed(changed);
     }
 }

@@ -101,12 +101,16 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
 
     /** When the first key expires. Without keys, when the last receipt goes. */
     OptionalLong dueInMillis() {
-        return entries.isEmpty()
-                ? OptionalLong.of(Math.max(pagesMillis, keepMillis(receipts)))
-                : entries.values().stream()
-                        .mapToLong(Entry::ttlMillis)
-                        .filter(ttl -> ttl > 0)
-                        .min();
+        if (entries.isEmpty()) {
+            return OptionalLong.of(Math.max(pagesMillis, keepMillis(receipts)));
+        }
+        long first = 0;
+        for (Entry entry : entries.values()) {
+            if (entry.ttlMillis > 0 && (first == 0 || entry.ttlMillis < first)) {
+                first = entry.ttlMillis;
+            }
+        }
+        return first == 0 ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
     private static long keepMillis(List<Receipt> receipts) {

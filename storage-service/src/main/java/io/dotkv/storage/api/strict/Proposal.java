@@ -111,8 +111,10 @@ public record Proposal(PartitionBallot ballot, Dot dot, long wallMillis, long mo
                 + (int) Group.sizeBytes(group.entries())
                 + 32 * (group.entries().size() + group.receipts().size()));
         OptionalLong due = group.dueInMillis();
-        boolean isSecond = group.hasPages()
-                || group.receipts().stream().anyMatch(receipt -> receipt.id().user() != 0);
+        boolean isSecond = group.hasPages();
+        for (Receipt receipt : group.receipts()) {
+            isSecond |= receipt.id().user() != 0;
+        }
         out.writeByte(isSecond ? SECOND_FORMAT : FIRST_FORMAT);
         write(out, due.isPresent() ? wallMillis + due.getAsLong() : 0);
         write(out, ballot.epoch(), ballot.round(), ballot.node(), ballot.placement());

@@ -33,7 +33,7 @@ public record TransactionId(long client, long sequence, long firstOpen, long kee
     /** The id for a client's text. The form {@code NAME#NUMBER} ends the requests of that name with lower numbers. */
     public static TransactionId of(String text) {
         Matcher counted = COUNTED.matcher(text);
-        boolean isCounted = counted.matches();
+        boolean isCounted = text.indexOf('#') >= 0 && counted.matches();
         long sequence = isCounted ? Long.parseLong(counted.group(2)) : 0;
         long client = Hashing.murmur3_128()
                 .hashUnencodedChars(isCounted ? counted.group(1) : text)
