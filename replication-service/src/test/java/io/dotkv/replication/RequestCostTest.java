@@ -65,7 +65,7 @@ class RequestCostTest {
                         List.of(),
                         id(number),
                         deadline()),
-                new Cost(1, 6, 3_750, 2.7, 37_500));
+                new Cost(1, 6, 3_750, 2.7, 33_000));
     }
 
     private Operation<?> put(int number) {

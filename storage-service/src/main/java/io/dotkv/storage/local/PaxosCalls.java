@@ -95,15 +95,7 @@ final class PaxosCalls {
             case PaxosCall.Await step -> await(found, call, step);
             case PaxosCall.Accept step -> accept(found, own, call, step);
             case PaxosCall.Probe step -> probe(step);
-            case PaxosCall.Propose step ->
-                submit(found, own, call, () -> {
-                    PaxosReply reply = proposer.propose(own, clock, call, step);
-                    // The coordinator then turns to another replica.
-                    return reply instanceof PaxosReply.Rejected && proposer.isFarBehind(clock)
-                            ? Outcome.refused(
-                                    found.state().notVoting(found.replica().partition()))
-                            : Outcome.done(reply);
-                });
+            case PaxosCall.Propose step -> propose(found, own, call, step);
             case PaxosCall.Remove step ->
                 submit(found, own, call, () -> Outcome.done(proposer.remove(own, clock, call, step)));
             case PaxosCall.Drain _ ->
@@ -172,18 +164,30 @@ final class PaxosCalls {
         }
     }
 
+    private CompletionStage<Outcome<PaxosReply>> propose(
+            StorageState.Found found, Actor own, PaxosCall call, PaxosCall.Propose step) {
+        GroupProposer proposer = found.replica().proposer();
+        Clock clock = found.shard().clock();
+        CompletableFuture<Outcome<Boolean>> written = new CompletableFuture<>();
+        ShardCall<PaxosReply> task = task(found, own, call, () -> {
+            PaxosReply reply = proposer.propose(own, clock, call, step);
+            if (reply instanceof PaxosReply.Proposed) {
+                proposer.proposed(new GroupProposer.LastProposal(reply.ballot(), written));
+            }
+            // The coordinator then turns to another replica.
+            return reply instanceof PaxosReply.Rejected && proposer.isFarBehind(clock)
+                    ? Outcome.refused(found.state().notVoting(found.replica().partition()))
+                    : Outcome.done(reply);
+        });
+        found.shard().submitWrite(task.answeringEarly(written));
+        return task.answer();
+    }
+
     private CompletionStage<Outcome<PaxosReply>> accept(
             StorageState.Found found, Actor own, PaxosCall call, PaxosCall.Accept step) {
         BallotPromise promise = found.replica().proposer().promise();
         promise.deleted(step.deletedVersion());
-        Row row = step.row();
-
-        Delta delta = new Delta(call.key(), row.leaves(), row.context(), List.of());
-        Requests.Apply apply = new Requests.Apply(call.placement(), delta, "", call.deadlineNanos());
-        return submit(found, own, call, () -> {
-                    found.replica().proposer().received(row, found.shard().clock());
-                    return row.isEmpty() ? Outcome.done(found.replica()) : ReplicaWrites.apply(found, apply);
-                })
+        return store(found, own, call, step.row())
                 .thenApply(durable -> durable.map(done -> {
                     PartitionBallot promised = promise.ballot();
                     return promised.equals(call.ballot())
@@ -192,16 +196,42 @@ final class PaxosCalls {
                 }));
     }
 
+    /**
+     * Ends when the proposal of an accept is durable. The proposer has staged it before, after the same checks, so it
+     * only waits for the batch of its last proposal. A task would also wait for the batch after that.
+     */
+    private CompletionStage<Outcome<Boolean>> store(StorageState.Found found, Actor own, PaxosCall call, Row row) {
+        Replica replica = found.replica();
+        GroupProposer.LastProposal last = replica.proposer().last();
+        if (row.isEmpty()
+                && last != null
+                && last.ballot().equals(call.ballot())
+                && !replica.isAbandoned()
+                && call.placement() >= replica.reading().placement()) {
+            return last.written();
+        }
+        Delta delta = new Delta(call.key(), row.leaves(), row.context(), List.of());
+        Requests.Apply apply = new Requests.Apply(call.placement(), delta, "", call.deadlineNanos());
+        return submit(found, own, call, () -> {
+            replica.proposer().received(row, found.shard().clock());
+            return row.isEmpty()
+                    ? Outcome.done(true)
+                    : ReplicaWrites.apply(found, apply).map(_ -> true);
+        });
+    }
+
     private interface Work<T> {
         Outcome<T> run() throws DamagedRowException, MalformedException, ImpossibleChangeException;
     }
 
     private <T> CompletionStage<Outcome<T>> submit(StorageState.Found found, Actor own, PaxosCall call, Work<T> work) {
-        ShardCall<T> task = ShardCall.changing(
-                        found, call.sizeBytes(), () -> run(found, own, call, work), quarantine::note)
-                .answeringEarly(call.step() instanceof PaxosCall.Propose);
+        ShardCall<T> task = task(found, own, call, work);
         found.shard().submitWrite(task);
         return task.answer();
+    }
+
+    private <T> ShardCall<T> task(StorageState.Found found, Actor own, PaxosCall call, Work<T> work) {
+        return ShardCall.changing(found, call.sizeBytes(), () -> run(found, own, call, work), quarantine::note);
     }
 
     private static <T> Outcome<T> run(StorageState.Found found, Actor own, PaxosCall call, Work<T> work)

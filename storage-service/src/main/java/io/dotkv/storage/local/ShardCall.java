@@ -21,7 +21,7 @@ final class ShardCall<T> implements Task {
     private final CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
     private @Nullable Outcome<T> result;
     private boolean needsSync = true;
-    private boolean isEarly;
+    private @Nullable CompletableFuture<Outcome<Boolean>> written;
 
     /** What is done. */
     interface Body<T> {
@@ -58,21 +58,25 @@ final class ShardCall<T> implements Task {
         return this;
     }
 
-    /** The same with an answer before the change is durable. */
-    ShardCall<T> answeringEarly(boolean early) {
-        isEarly = early;
+    /**
+     * The same with an answer before the change is durable.
+     *
+     * @param written is completed when a change that was staged is durable, or has failed
+     */
+    ShardCall<T> answeringEarly(CompletableFuture<Outcome<Boolean>> written) {
+        this.written = written;
         return this;
     }
 
     @Override
     public boolean tellsWhenStaged() {
-        return isEarly;
+        return written != null;
     }
 
     @Override
     public void staged() {
-        if (isEarly) {
-            durable();
+        if (written != null && result != null) {
+            answer.complete(result);
         }
     }
 
@@ -119,11 +123,17 @@ final class ShardCall<T> implements Task {
         if (result != null) {
             answer.complete(result);
         }
+        if (written != null) {
+            written.complete(Outcome.done(true));
+        }
     }
 
     @Override
     public void failed(String reason) {
         answer.complete(Outcome.unknown(reason));
+        if (written != null) {
+            written.complete(Outcome.unknown(reason));
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.strict.BallotPromise;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.GroupWaits;
@@ -25,6 +26,7 @@ import io.dotkv.storage.replica.write.RowWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,11 @@ public final class GroupProposer {
     private long ballotMillis;
     private ArchivedReceipts pages;
 
+    private volatile @Nullable LastProposal last;
+
+    /** @param written ends when it is durable, and so are all before it */
+    public record LastProposal(PartitionBallot ballot, CompletionStage<Outcome<Boolean>> written) {}
+
     public GroupProposer(RowWriter rows) {
         this.rows = rows;
         this.pages = new ArchivedReceipts(rows);
@@ -64,6 +71,16 @@ public final class GroupProposer {
     /** What the replica has promised as an acceptor. Any thread. */
     public BallotPromise promise() {
         return promise;
+    }
+
+    /** The last answer with a proposal; null before the first. Any thread. */
+    public @Nullable LastProposal last() {
+        return last;
+    }
+
+    /** Is told of each proposal before the coordinator is. */
+    public void proposed(LastProposal proposal) {
+        last = proposal;
     }
 
     /** The calls that wait for a change of a group. Any thread. */
