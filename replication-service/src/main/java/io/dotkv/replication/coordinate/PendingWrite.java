@@ -167,6 +167,9 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer, Result<AppliedWrite> failed) {
         PendingWrite again = new PendingWrite(write, mutation, newer, port);
         StampedWrite made = coordination.assignment();
+        if (made != null) {
+            again.coordination.inherit(coordination);
+        }
         NodeId only = onlyCoordinator;
         if (only != null && made == null) {
             return again.startAt(only);
@@ -174,8 +177,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         return made != null
                         && failed instanceof Result.Unknown<AppliedWrite>(Failure failure)
                         && failure.detail() instanceof Failure.Progress progress
-                ? again.start(() -> again.coordination.goOn(
-                        made, coordination.isDoubtful() ? List.of() : progress.acknowledgedBy()))
+                ? again.start(() -> again.coordination.goOn(made, progress.acknowledgedBy()))
                 : mutation.dependsOnState() ? again.startAfterRead() : again.start();
     }
 

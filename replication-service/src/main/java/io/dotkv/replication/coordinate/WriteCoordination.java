@@ -107,7 +107,7 @@ final class WriteCoordination {
             }
         }
         List<WriteEffect> effects = assigned(made);
-        return isReached() ? joined(effects, applied()) : effects;
+        return isReached() ? joined(effects, reached()) : effects;
     }
 
     /** Begins the round that follows an {@link WriteEffect.AskAgain}. */
@@ -117,9 +117,10 @@ final class WriteCoordination {
         return goOn(doubted.write(), List.of());
     }
 
-    /** Whether the confirmations so far count when the write goes on under another layout. */
-    boolean isDoubtful() {
-        return isDoubtful;
+    /** The confirmations of an earlier coordination are to count. So does what that one knew when it asked for them. */
+    void inherit(WriteCoordination earlier) {
+        fence = earlier.fence;
+        isDoubtful = earlier.isDoubtful;
     }
 
     private static List<WriteEffect> joined(List<WriteEffect> some, List<WriteEffect> others) {

@@ -82,6 +82,20 @@ class WriteCoordinationTest {
     }
 
     @Test
+    void aConfirmationUnderAnOlderLayoutIsDoubtedByWhatWasKnownThen() {
+        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        write.assigned(ASSIGNMENT);
+        write.ended(DONE);
+        WriteCoordination later = new WriteCoordination(
+                put(), new Candidates(List.of(A, B, C), 0b111, Consistency.QUORUM), PARTITION, TOKENS, VERSION + 2);
+        later.inherit(write);
+        later.goOn(ASSIGNMENT, List.of(A));
+
+        assertThat(later.applied(1, fenced(VERSION + 1)))
+                .containsExactly(new WriteEffect.AskAgain(ASSIGNMENT, VERSION + 1));
+    }
+
+    @Test
     void aReplicaWithoutABootCostsOneRoundMore() {
         WriteCoordination write = started(Consistency.QUORUM, 0b111);
         write.assigned(ASSIGNMENT);
