@@ -101,6 +101,8 @@ final class RocksRebuild {
         RebuildKeys keys = new RebuildKeys(new PartitionId(number));
         try {
             if (from.get(keys.replica()) == null) {
+                // The mark of an earlier rebuild still keeps journal and event files out of the partition.
+                copyKey(from, to, keys.catchingUp());
                 return;
             }
             copy(from, to, keys.start(), keys.end());
@@ -149,6 +151,15 @@ final class RocksRebuild {
             leaveOut(e, to, start, end);
             LOG.warn(warning);
         }
+    }
+
+    /** Returns whether the key is there. */
+    private static boolean copyKey(RocksDB from, RocksDB to, byte[] key) throws RocksDBException {
+        byte[] value = from.get(key);
+        if (value != null) {
+            to.put(key, value);
+        }
+        return value != null;
     }
 
     private void copy(RocksDB from, RocksDB to, byte[] start, byte[] end) throws RocksDBException {

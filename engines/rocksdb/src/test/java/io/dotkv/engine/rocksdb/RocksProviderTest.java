@@ -132,7 +132,9 @@ class RocksProviderTest extends EngineContract {
 
         Engine rebuilt = open("killed");
         copy("killed", "killed again");
-        for (Engine each : List.of(rebuilt, open("killed again"))) {
+        copy("killed", "rebuilt twice");
+        copy("engine.unreadable", "rebuilt twice.unreadable");
+        for (Engine each : List.of(rebuilt, open("killed again"), open("rebuilt twice"))) {
             assertThat(each.isDamaged()).isFalse();
             assertThat(contentOf(each, FIRST)).containsExactly("mark");
             assertThat(each.get(FIRST.catchingUp())).isEqualTo(RebuildKeys.leftOut());
