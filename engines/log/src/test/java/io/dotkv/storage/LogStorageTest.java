@@ -17,6 +17,7 @@ import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowRepair;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.store.EngineKeys;
@@ -110,9 +111,9 @@ class LogStorageTest {
 
     @Test
     void aCopyOpensAsTheDataWasAndTheFolderIsRefusedToASecondUser() {
-        assertThat(ann.engine().keepCopy()).contains("engine-of-the-past until somebody deletes it");
+        assertThat(ann.engine().keepCopy(CopyReason.OUTDATED)).contains("engine-of-the-past until somebody deletes it");
         ann.put(keyIn(3), "figs");
-        assertThat(ann.engine().keepCopy()).endsWith("already");
+        assertThat(ann.engine().keepCopy(CopyReason.OUTDATED)).endsWith("already");
         try (Engine copy = new LogProvider()
                 .openExisting(place.resolveSibling("engine-of-the-past"))
                 .orElseThrow()) {

@@ -4,6 +4,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HeldPartition;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaSettings;
@@ -145,7 +146,7 @@ final class ReplicaOpener {
                         + "was lost. They are emptied and fetched from their other replicas; {}.",
                 own,
                 assignment.node(),
-                engine.keepCopy());
+                engine.keepCopy(CopyReason.OUTDATED));
     }
 
     private Replica open(HeldPartition partition, Assignment assignment, boolean losesVote, Engine.Batch batch) {

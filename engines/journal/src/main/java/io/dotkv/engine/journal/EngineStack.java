@@ -11,6 +11,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
@@ -20,6 +21,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,6 +97,19 @@ public final class EngineStack {
             files.close();
             throw e;
         }
+    }
+
+    /** Where a copy is kept, beside the place of its engine. That of damaged data has a name that is not taken. */
+    public static Path placeOfCopy(Path place, CopyReason reason) {
+        return switch (reason) {
+            case OUTDATED -> place.resolveSibling(place.getFileName() + "-of-the-past");
+            case DAMAGED ->
+                Stream.iterate(1, number -> number + 1)
+                        .map(number -> place.resolveSibling(place.getFileName() + ".damaged-" + number))
+                        .filter(copy -> !Files.exists(copy))
+                        .findFirst()
+                        .orElseThrow();
+        };
     }
 
     /**

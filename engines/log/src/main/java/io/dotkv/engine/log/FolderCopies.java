@@ -4,27 +4,19 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
 
 /** Keeps copies of the engine's folder beside it. Segments and hint files are linked, so they take no room at first. */
 record FolderCopies(Path folder) implements LogPorts.Copies {
     @Override
-    public String keep(LogPorts.Reason reason) {
-        Path copy = switch (reason) {
-            case OUTDATED -> beside("-of-the-past");
-            case DAMAGED ->
-                Stream.iterate(1, number -> number + 1)
-                        .map(number -> beside(".damaged-" + number))
-                        .filter(Files::notExists)
-                        .findFirst()
-                        .orElseThrow();
-        };
+    public String keep(CopyReason reason) {
+        Path copy = EngineStack.placeOfCopy(folder, reason);
         if (Files.exists(copy)) {
             return "a copy of the data of another time is kept in " + copy + " already";
         }

@@ -3,6 +3,7 @@ package io.dotkv.engine.log;
 import static io.dotkv.storage.api.engine.EngineStatistic.counter;
 import static io.dotkv.storage.api.engine.EngineStatistic.gauge;
 
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
@@ -191,8 +192,8 @@ public final class LogEngine implements Engine {
     }
 
     @Override
-    public String keepCopy() {
-        return writer.keepCopy(copies);
+    public String keepCopy(CopyReason reason) {
+        return writer.keepCopy(copies, reason);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.dotkv.engine.log;
 
 import io.dotkv.engine.journal.disk.Disk;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Engine;
 import java.util.concurrent.Executor;
 
@@ -19,14 +20,6 @@ public record LogPorts(Disk disk, Engine index, Executor background, Copies copi
         Copies NONE = _ -> "no copy is kept";
 
         /** Keeps a copy for this reason, and says where, in words. */
-        String keep(Reason reason);
-    }
-
-    /** Why a copy is kept. */
-    public enum Reason {
-        /** The storage has asked for it. */
-        OUTDATED,
-        /** Partitions are about to be left out. */
-        DAMAGED
+        String keep(CopyReason reason);
     }
 }

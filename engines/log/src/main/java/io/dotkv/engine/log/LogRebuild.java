@@ -1,6 +1,7 @@
 package io.dotkv.engine.log;
 
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
@@ -57,7 +58,7 @@ final class LogRebuild {
         }
         if (rebuild.losesId || rebuild.losesKeptWrites || !rebuild.partitions.isEmpty()) {
             log.seal();
-            String copy = copies.keep(LogPorts.Reason.DAMAGED);
+            String copy = copies.keep(CopyReason.DAMAGED);
             log.begin();
             log.write(SortedChanges.of(rebuild.batch()), true);
             rebuild.report("Some records in " + log.disk + " are unreadable", copy);
@@ -92,7 +93,7 @@ final class LogRebuild {
         for (SegmentRecord hint = known.next(); hint != null; hint = known.next()) {
             rebuild.leaveOut(hint.key());
         }
-        String copy = ports.copies().keep(LogPorts.Reason.DAMAGED);
+        String copy = ports.copies().keep(CopyReason.DAMAGED);
         Segment segment = new Segment(ports.disk(), manifest.last() + 1);
         try (var _ = segment.file;
                 SegmentWriter writer = new SegmentWriter(segment, ports, settings)) {

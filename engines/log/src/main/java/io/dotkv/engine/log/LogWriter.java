@@ -1,5 +1,6 @@
 package io.dotkv.engine.log;
 
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
@@ -57,10 +58,10 @@ final class LogWriter {
         });
     }
 
-    String keepCopy(LogPorts.Copies copies) {
+    String keepCopy(LogPorts.Copies copies, CopyReason reason) {
         return inTurn("keep a copy", () -> {
             log.seal();
-            String where = copies.keep(LogPorts.Reason.OUTDATED);
+            String where = copies.keep(reason);
             log.begin();
             return where;
         });

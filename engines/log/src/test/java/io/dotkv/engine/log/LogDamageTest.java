@@ -10,6 +10,7 @@ import io.dotkv.engine.journal.disk.DiskFile;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
@@ -71,7 +72,7 @@ class LogDamageTest {
                     .hasSize(1);
             assertThat(engine.get(keys.catchingUp())).isEqualTo(RebuildKeys.leftOut());
         }
-        assertThat(rig.copies).containsExactly(LogPorts.Reason.DAMAGED);
+        assertThat(rig.copies).containsExactly(CopyReason.DAMAGED);
         assertThat(engine.isDamaged()).isFalse();
     }
 

@@ -2,6 +2,7 @@ package io.dotkv.engine.log;
 
 import io.dotkv.engine.journal.disk.MemoryDisk;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.MemoryEngine;
@@ -20,7 +21,7 @@ final class LogRig {
     static final LogSettings TINY = new LogSettings(6000, 64, 1500, 5, 0);
 
     final MemoryDisk disk;
-    final List<LogPorts.Reason> copies = new ArrayList<>();
+    final List<CopyReason> copies = new ArrayList<>();
     LogSettings settings = TINY;
     Supplier<Engine> index = MemoryEngine::new;
 

@@ -2,6 +2,7 @@ package io.dotkv.engine.rocksdb;
 
 import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
@@ -287,8 +288,8 @@ public final class RocksEngine implements Engine {
     }
 
     @Override
-    public String keepCopy() {
-        Path copy = directory.resolveSibling(directory.getFileName() + "-of-the-past");
+    public String keepCopy(CopyReason reason) {
+        Path copy = EngineStack.placeOfCopy(directory, reason);
         return call("keep a copy", () -> {
             if (Files.exists(copy)) {
                 return "a copy of the data of another time is kept in " + copy + " already";

@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ final class RocksRebuild {
                 copyFrom(from);
             }
             EngineStack.copyFiles(directory, rebuilt);
-            Path aside = aside();
+            Path aside = EngineStack.placeOfCopy(directory, CopyReason.DAMAGED);
             syncParent();
             Files.move(directory, aside, StandardCopyOption.ATOMIC_MOVE);
             syncParent();
@@ -181,16 +182,6 @@ final class RocksRebuild {
             bytes += batch.getDataSize();
             to.write(writing, batch);
         }
-    }
-
-    /** A name that is not taken. */
-    private Path aside() {
-        int number = 1;
-        Path aside;
-        do {
-            aside = directory.resolveSibling(directory.getFileName() + ".damaged-" + number++);
-        } while (Files.exists(aside));
-        return aside;
     }
 
     private static void delete(Path folder) throws IOException {

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Samples;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
@@ -147,11 +148,30 @@ class RocksProviderTest extends EngineContract {
         Engine engine = open();
         addReplicas(engine);
         put(engine, FIRST, 1, value("apples"));
-        assertThat(engine.keepCopy()).contains("engine-of-the-past");
+        assertThat(engine.keepCopy(CopyReason.OUTDATED)).contains("engine-of-the-past");
         write(engine, true, batch -> batch.deleteRange(FIRST.start(), FIRST.end()));
         engine.close();
 
         assertThat(contentOf(open("engine-of-the-past"), FIRST)).containsExactly("row", "log", "id");
+    }
+
+    @Test
+    void eachLossOfEventFilesKeepsItsOwnCopyOfTheRows() throws IOException {
+        for (int loss = 1; loss <= 2; loss++) {
+            try (Engine engine = open()) {
+                addReplicas(engine);
+                put(engine, FIRST, loss, value("apples"));
+            }
+            for (Path file : MoreFiles.listFiles(folder.resolve("engine/events"))) {
+                Files.delete(file);
+            }
+            open().close();
+
+            Path copy = folder.resolve("engine.damaged-" + loss);
+            try (Engine kept = RocksEngine.open(EngineSettings.in(copy))) {
+                assertThat(kept.get(FIRST.row(Key.of("key " + loss)))).isEqualTo(value("apples"));
+            }
+        }
     }
 
     @Test

@@ -89,11 +89,11 @@ public interface Engine extends View, AutoCloseable {
     default void reclaim(byte[] from, byte[] to) {}
 
     /**
-     * Keeps the data as it is now beside itself, for people, unless a copy of another time is there.
+     * Keeps the data as it is now beside itself, for people.
      *
      * @return where it is, in words
      */
-    default String keepCopy() {
+    default String keepCopy(CopyReason reason) {
         return "nothing is kept, since the data is only in memory";
     }
 

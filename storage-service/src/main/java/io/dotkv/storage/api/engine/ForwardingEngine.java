@@ -97,8 +97,8 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
-    public String keepCopy() {
-        return engine.keepCopy();
+    public String keepCopy(CopyReason reason) {
+        return engine.keepCopy(reason);
     }
 
     @Override

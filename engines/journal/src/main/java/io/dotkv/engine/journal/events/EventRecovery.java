@@ -2,6 +2,7 @@ package io.dotkv.engine.journal.events;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
@@ -142,7 +143,7 @@ final class EventRecovery {
                 folder,
                 lostLog.cardinality(),
                 lostLog,
-                behind.keepCopy());
+                behind.keepCopy(CopyReason.DAMAGED));
         lostLog.stream().mapToObj(EventRecovery::keysOf).forEach(keys -> {
             writer.deleteRange(keys.start(), keys.end());
             changes.deleteRange(keys.start(), keys.end());

@@ -3,6 +3,7 @@ package io.dotkv.engine.journal.lane;
 import io.dotkv.engine.journal.table.EncodedBatch;
 import io.dotkv.engine.journal.table.KeyHash;
 import io.dotkv.engine.journal.table.Memtable;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
@@ -239,9 +240,9 @@ public final class JournaledEngine extends ForwardingEngine {
     }
 
     @Override
-    public String keepCopy() {
+    public String keepCopy(CopyReason reason) {
         AtomicReference<String> where = new AtomicReference<>("");
-        withEmptyTables(lanes, () -> where.set(behind.keepCopy()));
+        withEmptyTables(lanes, () -> where.set(behind.keepCopy(reason)));
         return String.valueOf(where.get());
     }
 

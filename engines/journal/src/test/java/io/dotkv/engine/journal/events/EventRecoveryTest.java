@@ -3,6 +3,8 @@ package io.dotkv.engine.journal.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.reflect.Reflection;
+import io.dotkv.engine.journal.disk.Disk;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
@@ -195,6 +197,23 @@ class EventRecoveryTest {
             assertThat(partition(rig.files(), 0)).isEqualTo(leftOut(0));
             assertThat(partition(rig.files(), 2)).isEqualTo(leftOut(2));
         }
+    }
+
+    @Test
+    void aFileThatCannotBeOpenedFailsTheStartAndIsNoDamage() {
+        EventRig rig = rig(1);
+        fill(rig.files(), 10);
+        Disk withoutDescriptors = Reflection.newProxy(Disk.class, (_, method, arguments) -> {
+            if (method.getName().equals("open")) {
+                throw new IOException("Too many open files");
+            }
+            return method.invoke(rig.disk, arguments);
+        });
+
+        assertThatThrownBy(() -> EventFiles.open(rig.behind, withoutDescriptors, EventSettings.tiny()))
+                .hasMessageContaining("Too many open files");
+
+        assertThat(outcome(rig.open(), filled(10))).isEqualTo("www");
     }
 
     @Test
