@@ -24,6 +24,7 @@ final class LogRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(LogRebuild.class);
 
     private final SortedSet<Integer> partitions = new TreeSet<>();
+    private final SortedSet<Integer> engineParts = new TreeSet<>();
     private boolean losesKeptWrites;
     private boolean losesId;
 
@@ -31,6 +32,9 @@ final class LogRebuild {
     private void leaveOut(byte[] key) {
         if (Arrays.compareUnsigned(key, RebuildKeys.recordOfStorage()) >= 0) {
             losesId = true;
+            if (key.length > RebuildKeys.recordOfStorage().length) {
+                engineParts.add(Byte.toUnsignedInt(key[RebuildKeys.recordOfStorage().length]));
+            }
         } else if (Arrays.compareUnsigned(key, RebuildKeys.startOfStorage()) >= 0) {
             losesKeptWrites = true;
         } else {
@@ -119,7 +123,10 @@ final class LogRebuild {
             batch.deleteRange(RebuildKeys.startOfStorage(), RebuildKeys.recordOfStorage());
         }
         if (losesId) {
-            batch.deleteRange(RebuildKeys.recordOfStorage(), RebuildKeys.endOfStorage());
+            batch.deleteRange(RebuildKeys.recordOfStorage(), RebuildKeys.recordOfEngine(0, 0));
+        }
+        for (int part : engineParts) {
+            batch.deleteRange(RebuildKeys.recordOfEngine(part, 0), RebuildKeys.recordOfEngine(part + 1, 0));
         }
         return batch;
     }

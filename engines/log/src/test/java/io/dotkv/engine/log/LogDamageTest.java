@@ -127,6 +127,25 @@ class LogDamageTest {
     }
 
     @Test
+    void anUnreadableRecordOfAnEngineCostsOnlyThoseOfItsPartAndTheIdOfTheStorage() throws IOException {
+        Engine engine = filled();
+        write(engine, batch -> {
+            batch.put(RebuildKeys.recordOfEngine(1, 0), new byte[1]);
+            batch.put(RebuildKeys.recordOfEngine(1, 1), NEWER);
+            batch.put(RebuildKeys.recordOfEngine(2, 0), new byte[1]);
+        });
+        damage(NEWER, 3);
+        assertThatThrownBy(() -> contentOf(engine)).isInstanceOf(DamagedDataException.class);
+        engine.close();
+
+        assertThat(contentOf(rig.open()))
+                .filteredOn(entry -> entry.startsWith("ffffff"))
+                .singleElement()
+                .asString()
+                .startsWith("ffffff0200=");
+    }
+
+    @Test
     void mergingCarriesDamageOnAndMovesWhatLiesBehindIt() throws IOException {
         Engine engine = filled();
         damage(NEWER, 2);

@@ -38,6 +38,7 @@ final class RocksRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(RocksRebuild.class);
     private static final long BATCH_BYTES = 1 << 20;
     private static final int PROGRESS_PARTITIONS = 32;
+    private static final int LAST_RECORD = 0xff;
 
     private final Options options;
     private final Path directory;
@@ -125,32 +126,36 @@ final class RocksRebuild {
         to.deleteRange(start, end);
     }
 
-    /**
-     * Without its id the storage takes its disk for a new one, and all of its replicas catch up before they vote.
-     * Writes that are kept for other nodes are copied apart from it.
-     */
+    /** Without its id the storage takes its disk for a new one, and all of its replicas catch up before they vote. */
     private void copyOfStorage(RocksDB from, RocksDB to) throws RocksDBException {
-        copyOrLeaveOut(
-                from,
-                to,
-                RebuildKeys.startOfStorage(),
-                RebuildKeys.recordOfStorage(),
-                "Writes that were kept for other nodes are unreadable, and lost here.");
-        copyOrLeaveOut(
-                from,
-                to,
-                RebuildKeys.recordOfStorage(),
-                RebuildKeys.endOfStorage(),
-                "The id of the storage is unreadable: all partitions catch up before they vote.");
+        try {
+            copy(from, to, RebuildKeys.startOfStorage(), RebuildKeys.recordOfStorage());
+        } catch (RocksDBException e) {
+            leaveOut(e, to, RebuildKeys.startOfStorage(), RebuildKeys.recordOfStorage());
+            LOG.warn("Writes that were kept for other nodes are unreadable, and lost here.");
+        }
+        try {
+            copyKey(from, to, RebuildKeys.recordOfStorage());
+        } catch (RocksDBException e) {
+            leaveOut(e, to, RebuildKeys.recordOfStorage(), RebuildKeys.recordOfEngine(0, 0));
+            LOG.warn("The id of the storage is unreadable: all partitions catch up before they vote.");
+        }
+        for (int part = 1; part <= RebuildKeys.ENGINE_PARTS; part++) {
+            copyRecords(from, to, part);
+        }
     }
 
-    private void copyOrLeaveOut(RocksDB from, RocksDB to, byte[] start, byte[] end, String warning)
-            throws RocksDBException {
+    /** Every checkpoint writes these keys. An iterator would read all their old versions, and a get only the newest. */
+    private static void copyRecords(RocksDB from, RocksDB to, int part) throws RocksDBException {
         try {
-            copy(from, to, start, end);
+            int number = 0;
+            while (number <= LAST_RECORD && copyKey(from, to, RebuildKeys.recordOfEngine(part, number))) {
+                number++;
+            }
         } catch (RocksDBException e) {
-            leaveOut(e, to, start, end);
-            LOG.warn(warning);
+            leaveOut(e, to, RebuildKeys.recordOfEngine(part, 0), RebuildKeys.recordOfEngine(part + 1, 0));
+            to.delete(RebuildKeys.recordOfStorage());
+            LOG.warn("A record of the journals or event files is unreadable: all partitions catch up before they vote.");
         }
     }
 

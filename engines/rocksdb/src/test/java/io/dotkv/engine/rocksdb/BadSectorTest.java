@@ -55,6 +55,12 @@ class BadSectorTest {
     /** No start reads the block of this row. */
     private static final String CART = KEYS.get(2);
 
+    private static final List<byte[]> RECORDS = List.of(
+            RebuildKeys.recordOfStorage(),
+            RebuildKeys.recordOfEngine(1, 0),
+            RebuildKeys.recordOfEngine(1, 1),
+            RebuildKeys.recordOfEngine(2, 0));
+
     private final Path directory;
 
     @AutoClose
@@ -140,6 +146,37 @@ class BadSectorTest {
             assertThat(rebuilt.get(bad.row(Key.of(CART)))).isNull();
             assertThat(rebuilt.get(bad.catchingUp())).isEqualTo(RebuildKeys.leftOut());
             assertThat(rebuilt.get(good.row(Key.of(CART)))).isNotNull();
+        }
+    }
+
+    @Test
+    void anUnreadableBlockOfOlderRecordsCostsNoneOfTheNewest() throws IOException, RocksDBException {
+        assertThat(recordsAfterARebuild(RECORDS)).isEqualTo(RECORDS);
+    }
+
+    @Test
+    void anUnreadableRecordCostsThoseOfItsPartAndTheIdOfTheStorage() throws IOException, RocksDBException {
+        assertThat(recordsAfterARebuild(List.of(RECORDS.get(0), RECORDS.get(1), RECORDS.get(3))))
+                .containsExactly(RECORDS.get(3));
+    }
+
+    /** All records are in a table file that is unreadable, and some also in a newer one. */
+    private List<byte[]> recordsAfterARebuild(List<byte[]> newer) throws IOException, RocksDBException {
+        EngineSettings settings = EngineSettings.in(directory);
+        for (List<byte[]> keys : List.of(RECORDS, newer)) {
+            try (Engine engine = RocksEngine.open(settings)) {
+                Engine.Batch batch = new Engine.Batch();
+                keys.forEach(key -> batch.put(key, new byte[1]));
+                engine.write(batch, true);
+            }
+        }
+        try (RocksResources resources = RocksResources.of(settings);
+                RocksDB from = RocksDB.openReadOnly(resources.options(), directory.toString())) {
+            BadSectors.inOldestTable(directory);
+            new RocksRebuild(resources.options(), directory).copyFrom(from);
+        }
+        try (Engine rebuilt = RocksEngine.open(EngineSettings.in(directory.resolveSibling("engine.rebuilt")))) {
+            return RECORDS.stream().filter(key -> rebuilt.get(key) != null).toList();
         }
     }
 

@@ -8,6 +8,9 @@ import java.nio.ByteBuffer;
  * as a whole those that it cannot read. A key begins with two bytes of partition and one of its kind.
  */
 public class RebuildKeys {
+    /** How many parts keep {@linkplain #recordOfEngine records}. */
+    public static final int ENGINE_PARTS = 2;
+
     protected static final int HEADER = 3;
     protected static final byte ROW = 1;
     protected static final byte CATCHING_UP = 6;
@@ -47,6 +50,8 @@ public class RebuildKeys {
     /**
      * Where a part of an engine keeps a record of its own in the engine behind it. Parts are numbered from 1, from the
      * front, so that each can add its records at the end of a sorted batch. A storage neither writes nor sees them.
+     * The records of a part are numbered from 0, without gaps. When one is unreadable, a rebuild drops all of that
+     * part, and the id of the storage: the part may have held acknowledged writes.
      */
     public static byte[] recordOfEngine(int part, int number) {
         return new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) part, (byte) number};
