@@ -41,7 +41,7 @@ final class PinnedView<T> {
                 int[] states = statesOf(tables);
                 T behind = opening.get();
                 try {
-                    view = areOpen(tables, lanes) ? new PinnedView<>(tables, states, behind) : null;
+                    view = arePresent(tables, lanes) ? new PinnedView<>(tables, states, behind) : null;
                 } finally {
                     if (view == null) {
                         closing.accept(behind);
@@ -72,10 +72,13 @@ final class PinnedView<T> {
         return states;
     }
 
-    /** The engine behind has nothing of a table that is still open. */
-    private static boolean areOpen(LaneTables[] tables, List<Lane> lanes) {
+    /**
+     * While a lane keeps its tables, the engine behind gets nothing newer than they are. An empty open table can stay
+     * while the sealed one goes, and a direct write follows.
+     */
+    private static boolean arePresent(LaneTables[] tables, List<Lane> lanes) {
         for (int index = 0; index < tables.length; index++) {
-            if (!lanes.get(index).tables().open().equals(tables[index].open())) {
+            if (!lanes.get(index).tables().equals(tables[index])) {
                 return false;
             }
         }

@@ -88,6 +88,20 @@ class JournaledEngineTest extends EngineContract {
     }
 
     @Test
+    void aSnapshotDoesNotLayASealedTableOverALaterBatchOfSeveralLanes() {
+        Engine engine = rig.open(2, 16 << 10);
+        put(engine, 1, 5_000);
+        rig.beforeSnapshot = () -> {
+            rig.beforeSnapshot = () -> {};
+            write(engine, batch -> List.of(row(0, 1), row(1, 1)).forEach(key -> batch.put(key, new byte[1])));
+        };
+
+        try (Engine.Snapshot snapshot = engine.snapshot()) {
+            assertThat(LaneRig.all(snapshot)).isEqualTo(LaneRig.all(engine));
+        }
+    }
+
+    @Test
     void itIsStalledWhileAWriterWaitsForACheckpoint() {
         Engine engine = rig.open(1, 16 << 10, background);
         CompletableFuture<Boolean> goOn = new CompletableFuture<>();

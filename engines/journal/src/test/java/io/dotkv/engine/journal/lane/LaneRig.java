@@ -33,6 +33,7 @@ final class LaneRig implements AutoCloseable {
 
     long freedBytes;
     volatile Runnable beforeCheckpoint = () -> {};
+    volatile Runnable beforeSnapshot = () -> {};
 
     private final RandomSource random;
     private final List<Engine> opened = new ArrayList<>();
@@ -101,6 +102,12 @@ final class LaneRig implements AutoCloseable {
             } catch (IOException e) {
                 throw new EngineException("the engine behind has failed", e);
             }
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            beforeSnapshot.run();
+            return super.snapshot();
         }
 
         @Override
