@@ -45,6 +45,8 @@ final class EventRecovery {
         EventManifest manifest = stored == null ? null : decode(stored);
         if (manifest != null) {
             writer.continueAfter(manifest);
+            // First, since what follows may need their space.
+            deleteOrphans(manifest);
             lostLog.or(writer.store(EventKind.LOG).open(manifest.log()));
             lostNames.or(writer.store(EventKind.NAMES).open(manifest.names()));
         } else if (stored != null || !folder.numbers().isEmpty()) {
@@ -59,16 +61,10 @@ final class EventRecovery {
         boolean hasDropped = dropLeftOut();
         leaveOut(changes);
         forgetNames();
-        Set<Long> named = namedFiles();
-        List<Long> orphans = folder.numbers().stream()
-                .filter(number -> !named.contains(number))
-                .toList();
-        if (manifest == null || hasDropped || folder.isDamaged() || !orphans.isEmpty()) {
-            // Also makes durable a manifest that a killed process did not sync: the one before may name the orphans.
+        if (manifest == null || hasDropped || folder.isDamaged()) {
+            List<Long> unreadable = filesBut(runs().map(LiveRun::manifestEntry));
             writer.endBatch(behind, changes);
-        }
-        for (long number : orphans) {
-            folder.delete(number);
+            delete(unreadable);
         }
         folder.clearDamage();
     }
@@ -86,10 +82,27 @@ final class EventRecovery {
         return Stream.of(EventKind.values()).flatMap(kind -> writer.store(kind).runs().stream());
     }
 
-    private Set<Long> namedFiles() {
-        Set<Long> numbers = new HashSet<>();
-        runs().forEach(run -> numbers.add(run.run().info().number()));
-        return numbers;
+    private void deleteOrphans(EventManifest manifest) throws IOException {
+        List<Long> orphans = filesBut(Stream.of(EventKind.values()).flatMap(kind -> manifest.of(kind).runs().stream()));
+        if (!orphans.isEmpty()) {
+            // A killed process may not have synced this manifest, and the one before may name them.
+            behind.sync();
+            delete(orphans);
+        }
+    }
+
+    private List<Long> filesBut(Stream<EventManifest.Entry> runs) throws IOException {
+        Set<Long> named = new HashSet<>();
+        runs.forEach(run -> named.add(run.info().number()));
+        return folder.numbers().stream()
+                .filter(number -> !named.contains(number))
+                .toList();
+    }
+
+    private void delete(List<Long> files) throws IOException {
+        for (long number : files) {
+            folder.delete(number);
+        }
     }
 
     /** Reads all that is not hidden. */

@@ -217,6 +217,20 @@ class EventRecoveryTest {
     }
 
     @Test
+    void aStartOnAFullDiskDeletesWhatAnUnfinishedMergeHasLeft() {
+        EventRig rig = new EventRig(new SeededRandom(1), new EventSettings(0, 128, 2, 256, 24));
+        fill(rig.files(), 40);
+        fill(rig.files(), 1);
+        List<String> entries = EventRig.entries(rig.files());
+        List<String> withUnfinished = rig.disk.paths();
+        rig.disk.restart();
+        rig.disk.limitTo(0);
+
+        assertThat(EventRig.entries(rig.open())).isEqualTo(entries);
+        assertThat(rig.disk.paths()).isSubsetOf(withUnfinished).hasSizeLessThan(withUnfinished.size());
+    }
+
+    @Test
     void withoutTheManifestAllPartitionsAreLeftOut() {
         EventRig rig = rig(1);
         fill(rig.files(), 10);
