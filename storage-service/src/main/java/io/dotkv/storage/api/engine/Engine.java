@@ -120,6 +120,7 @@ public interface Engine extends View, AutoCloseable {
     /** Changes that are carried out together, in order. It keeps the arrays that it is given. */
     final class Batch implements Changes {
         private static final int FIRST_CHANGES = 16;
+        private static final int BYTES_PER_CHANGE = 16;
         private static final byte PUT = 0;
         private static final byte DELETE = 1;
         private static final byte DELETE_RANGE = 2;
@@ -131,6 +132,7 @@ public interface Engine extends View, AutoCloseable {
         private byte[][] operands = {};
 
         private int size;
+        private long sizeBytes;
         private long freedBytes;
 
         public Batch() {
@@ -181,6 +183,12 @@ public interface Engine extends View, AutoCloseable {
             operands[2 * size] = first;
             operands[2 * size + 1] = second;
             size++;
+            sizeBytes += (long) BYTES_PER_CHANGE + first.length + second.length;
+        }
+
+        /** A little more than its keys and values take; 0 for a sorted batch. */
+        public long sizeBytes() {
+            return sizeBytes;
         }
 
         /** Notes that its changes delete values of this size, so that the engine can give back their space. */

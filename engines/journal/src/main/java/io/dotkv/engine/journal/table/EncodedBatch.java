@@ -45,6 +45,8 @@ public final class EncodedBatch {
     public void encode(Engine.Batch batch) {
         LONGS.set(bytes, 0, batch.freedBytes());
         length = FIRST_ENTRY;
+        // At once: growing behind a large row would copy that.
+        makeRoom(batch.sizeBytes());
         batch.applyTo(encoder);
     }
 
