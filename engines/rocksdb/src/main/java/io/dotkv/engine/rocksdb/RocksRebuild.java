@@ -155,7 +155,8 @@ final class RocksRebuild {
         } catch (RocksDBException e) {
             leaveOut(e, to, RebuildKeys.recordOfEngine(part, 0), RebuildKeys.recordOfEngine(part + 1, 0));
             to.delete(RebuildKeys.recordOfStorage());
-            LOG.warn("A record of the journals or event files is unreadable: all partitions catch up before they vote.");
+            LOG.warn(
+                    "A record of the journals or event files is unreadable: all partitions catch up before they vote.");
         }
     }
 

@@ -12,6 +12,8 @@ import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,6 +44,7 @@ public final class JournaledEngine extends ForwardingEngine {
     private final MemtableBudget budget;
     private final Checkpoints checkpoints;
     private final List<Lane> lanes;
+    private final Object largeWrites = new Object();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private JournaledEngine(Engine behind, MemtableBudget budget, Checkpoints checkpoints, List<Lane> lanes) {
@@ -160,10 +163,31 @@ public final class JournaledEngine extends ForwardingEngine {
         if (routing.isDirect()) {
             writeDirectly(batch, routing.lanes().stream().mapToObj(lanes::get).toList());
         } else if (!routing.lanes().isEmpty()) {
-            lanes.get(routing.lanes().nextSetBit(0)).write(batch, sync);
+            writeTo(lanes.get(routing.lanes().nextSetBit(0)), batch, sync);
         } else if (sync) {
             sync();
         }
+    }
+
+    /**
+     * A table that is not full takes a batch of any size. So large batches enter one at a time, and only while all
+     * tables together are within the budget. They would wait for the single writer of checkpoints anyway.
+     */
+    private void writeTo(Lane lane, Batch batch, boolean sync) {
+        if (batch.sizeBytes() <= budget.usualTableBytes() / 2) {
+            lane.write(batch, sync);
+            return;
+        }
+        synchronized (largeWrites) {
+            for (int tries = lanes.size(); tries > 0 && isOverBudget(); tries--) {
+                checkpoints.stalling(Collections.max(lanes, Comparator.comparingLong(Lane::tableBytes))::flush);
+            }
+            lane.write(batch, sync);
+        }
+    }
+
+    private boolean isOverBudget() {
+        return lanes.stream().mapToLong(Lane::tableBytes).sum() > budget.limitBytes();
     }
 
     private void writeDirectly(Batch batch, List<Lane> changed) {

@@ -62,13 +62,14 @@ final class Lane {
         position = stored;
     }
 
-    /** Adds a batch of the journal that ends at a position. Before anything else uses the lane. */
+    /** Moves a batch of the journal that ends at a position into the table. Before anything else uses the lane. */
     void replay(EncodedBatch batch, long end) {
+        tables().open().add(batch);
+        batch.clear();
+        position = end;
         if (isFull()) {
             flush();
         }
-        tables().open().add(batch);
-        position = end;
     }
 
     /** Goes on in this journal, after the replay. */
@@ -243,6 +244,10 @@ final class Lane {
             present = tables();
         }
         return present;
+    }
+
+    long tableBytes() {
+        return tables().sizeBytes();
     }
 
     /** How much a start would replay. */

@@ -14,7 +14,7 @@ final class LaneStatistics {
     static List<EngineStatistic> of(
             List<EngineStatistic> behind, List<Lane> lanes, MemtableBudget budget, Checkpoints checkpoints) {
         long tableBytes = budget.retainedBytes()
-                + lanes.stream().mapToLong(lane -> lane.tables().sizeBytes()).sum();
+                + lanes.stream().mapToLong(Lane::tableBytes).sum();
         List<EngineStatistic> all = new ArrayList<>();
         behind.forEach(each -> all.add(each.plus(EngineStatistic.CACHE_SIZE, budget.takenBytes())
                 .plus(EngineStatistic.CACHE_LIMIT, budget.limitBytes())

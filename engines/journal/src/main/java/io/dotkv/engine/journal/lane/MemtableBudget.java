@@ -15,7 +15,7 @@ final class MemtableBudget implements AutoCloseable {
     /** Addresses in a table are positive ints, and a batch may come on top. */
     private static final long MAX_TABLE_BYTES = 1L << 30;
 
-    private final PagePool pool = new PagePool();
+    private final PagePool pool;
     private final AtomicLong retainedBytes = new AtomicLong();
     private final KeyHash hash;
     private final long bytes;
@@ -25,6 +25,7 @@ final class MemtableBudget implements AutoCloseable {
         this.hash = hash;
         this.tables = 2 * lanes;
         this.bytes = Math.clamp(bytes, (long) SMALLEST_SHARE * tables, MAX_TABLE_BYTES * tables);
+        this.pool = new PagePool(this.bytes, tables);
     }
 
     KeyHash hash() {

@@ -60,6 +60,21 @@ class JournaledEngineTest extends EngineContract {
     }
 
     @Test
+    void largeBatchesInAllLanesAndTheirReplayStayNearTheBudget() {
+        Engine engine = rig.open(8, 64 << 10);
+        for (int round = 0; round < 16; round++) {
+            byte[] key = row(round % 8, round);
+            write(engine, true, batch -> batch.put(key, new byte[30_000]));
+            assertThat(statistic(engine, "memtable.size")).isLessThan((64 << 10) + 31_000);
+        }
+        rig.kill();
+
+        Engine replayed = rig.open(8, 16 << 10);
+        assertThat(statistic(replayed, "memtable.size")).isLessThan(16 << 10);
+        assertThat(LaneRig.all(replayed)).hasSize(16);
+    }
+
+    @Test
     void smallSyncedBatchesLeadToCheckpointsBeforeTheTableIsFull() {
         Engine engine = rig.open(1, 128 << 10);
         for (int round = 0; round < 200; round++) {
