@@ -85,7 +85,7 @@ final class Merger {
      */
     private boolean hasRoom(Segment oldest, long freeBytes) {
         long spareBytes = log.segments.holdsDeleted() ? settings.reserveBytes() : settings.reserveBytes() / 8;
-        return freeBytes > 2 * oldest.liveBytes + settings.stepBytes() + spareBytes;
+        return freeBytes > oldest.liveBytes + settings.stepBytes() + spareBytes;
     }
 
     private boolean isWorthMergingAll(long freeBytes) {

@@ -143,6 +143,18 @@ class MergerTest {
     }
 
     @Test
+    void aFullDiskIsMergedWithRoomForOneCopyOfTheOldestSegment() {
+        Engine engine = rig.open();
+        put(engine, 0, KEYS);
+        write(engine, batch -> batch.deleteRange(key(KEYS - KEYS / 5), key(KEYS)));
+        rig.disk.limitTo(rig.disk.usedBytes() + LIVE_BYTES);
+        assertThat(engine.whyFull()).isNotNull();
+        rig.idle();
+        assertThat(rig.files(Segment.name(1))).isEmpty();
+        assertThat(contentOf(engine)).hasSize(KEYS - KEYS / 5);
+    }
+
+    @Test
     void segmentsStayFewHoweverTheLogGrowsAndHoweverOftenItStarts() {
         rig.settings = new LogSettings(100, 30, 4000, 100, 0);
         for (int start = 0; start < 30; start++) {
