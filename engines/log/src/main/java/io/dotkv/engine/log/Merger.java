@@ -1,5 +1,6 @@
 package io.dotkv.engine.log;
 
+import io.dotkv.storage.api.engine.Room;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,8 +68,7 @@ final class Merger {
         if (oldest.liveBytes == 0 && all().size() > 1) {
             return true;
         }
-        // A moved key takes room in the index for as long as a snapshot sees its former location.
-        if (oldest.number > lastWritten || log.index.whyFull() != null) {
+        if (oldest.number > lastWritten || isIndexExhausted()) {
             return false;
         }
         long freeBytes = log.disk.freeBytes();
@@ -78,6 +78,18 @@ final class Merger {
             isAskedToReclaim = false;
         }
         return (begun != null || oldest.number <= mergeThrough || exceeds(DUE_RATIO)) && hasRoom(oldest, freeBytes);
+    }
+
+    /**
+     * A moved key takes room in the index for as long as a snapshot sees its former location, and half of the reserve
+     * is for writes under way. A full index alone is no reason to wait: overwrites go on, and make garbage.
+     */
+    private boolean isIndexExhausted() {
+        if (log.index.whyFull() == null) {
+            return false;
+        }
+        Room room = log.index.room();
+        return room.usedBytes() - room.capacityBytes() >= room.reserveBytes() / 2;
     }
 
     /**

@@ -8,9 +8,13 @@ import com.google.common.primitives.Ints;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.api.engine.Room;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MergerTest {
@@ -152,6 +156,31 @@ class MergerTest {
         rig.idle();
         assertThat(rig.files(Segment.name(1))).isEmpty();
         assertThat(contentOf(engine)).hasSize(KEYS - KEYS / 5);
+    }
+
+    @Test
+    void aFullIndexHoldsUpMergingOnlyWhenHalfOfItsReserveIsUsed() {
+        AtomicLong usedBytes = new AtomicLong(1050);
+        rig.index = () -> new ForwardingEngine(new MemoryEngine()) {
+            @Override
+            public String whyFull() {
+                return "full";
+            }
+
+            @Override
+            public Room room() {
+                return new Room(usedBytes.get(), 1000, 100);
+            }
+        };
+        Engine engine = filled();
+        put(engine, 1, KEYS - 1);
+        rig.idle();
+        assertThat(engine.diskBytes()).isGreaterThan(2 * LIVE_BYTES);
+        usedBytes.decrementAndGet();
+        for (int round = 0; round < 30; round++) {
+            put(engine, 1, 50);
+        }
+        assertThat(engine.diskBytes()).isLessThan(2 * LIVE_BYTES);
     }
 
     @Test
