@@ -14,12 +14,20 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent")
 record SegmentRecord(RecordKind kind, byte[] key, byte[] value, Location location) {
     static final byte[] NOTHING = new byte[0];
-    static final int MAX_BYTES = 64 << 20;
+
+    /** The largest array. It is more than a frame of the journal holds, so what was acknowledged there fits. */
+    static final int MAX_BYTES = Integer.MAX_VALUE - 8;
+
+    /** With a key of less than 2 MiB; the journal takes none that is longer than 64 KiB. */
     static final int MAX_HEADER_BYTES = 13;
 
     private static final int KIND = 4;
     private static final int LENGTHS = 5;
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+    static boolean fits(int keyBytes, int valueBytes) {
+        return (long) keyBytes + valueBytes <= MAX_BYTES - MAX_HEADER_BYTES;
+    }
 
     static int length(int keyBytes, int valueBytes) {
         return LENGTHS + varintBytes(keyBytes) + varintBytes(valueBytes) + keyBytes + valueBytes;
@@ -29,8 +37,7 @@ record SegmentRecord(RecordKind kind, byte[] key, byte[] value, Location locatio
     static int lengthAt(byte[] bytes, int start, int end) {
         int keyBytes = varintAt(bytes, start + LENGTHS, end);
         int valueBytes = keyBytes < 0 ? -1 : varintAt(bytes, start + LENGTHS + varintBytes(keyBytes), end);
-        int length = valueBytes < 0 ? 0 : length(keyBytes, valueBytes);
-        return length > MAX_BYTES ? 0 : length;
+        return valueBytes >= 0 && fits(keyBytes, valueBytes) ? length(keyBytes, valueBytes) : 0;
     }
 
     void encode(byte[] bytes, int start) {
@@ -90,10 +97,10 @@ record SegmentRecord(RecordKind kind, byte[] key, byte[] value, Location locatio
         return at + 1;
     }
 
-    /** A number of up to four bytes, or -1. */
+    /** A number of up to five bytes; negative when there is none. */
     private static int varintAt(byte[] bytes, int start, int end) {
         int value = 0;
-        for (int at = start; at < Math.min(end, start + 4); at++) {
+        for (int at = start; at < Math.min(end, start + 5); at++) {
             value |= (bytes[at] & 0x7f) << (7 * (at - start));
             if (bytes[at] >= 0) {
                 return value;

@@ -35,12 +35,12 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     Location append(RecordKind kind, byte[] key, byte[] value) throws IOException {
-        if ((long) key.length + value.length > SegmentRecord.MAX_BYTES - SegmentRecord.MAX_HEADER_BYTES) {
+        if (!SegmentRecord.fits(key.length, value.length)) {
             throw new IOException("a key and its value have more than " + (SegmentRecord.MAX_BYTES >> 20) + " MiB");
         }
         int length = SegmentRecord.length(key.length, value.length);
         SegmentRecord record = new SegmentRecord(kind, key, value, new Location(segment.number, end(), length));
-        if (buffered + length > buffer.length) {
+        if (length > buffer.length - buffered) {
             flush();
         }
         if (length > buffer.length) {

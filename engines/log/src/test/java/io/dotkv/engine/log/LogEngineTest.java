@@ -79,6 +79,22 @@ class LogEngineTest extends EngineContract {
     }
 
     @Test
+    void aValueThatIsLargerThanAnyMessageOutlivesACrash() {
+        int size = 65 << 20;
+        write(open(), batch -> batch.put(key("a"), new byte[size]));
+        rig.disk.restart();
+        assertThat(open().get(key("a"))).hasSize(size);
+    }
+
+    @Test
+    void aRecordCanClaimAnyLengthThatFitsIntoAnArray() {
+        byte[] gibibyte = {0, 0, 0, 0, RecordKind.PUT.code, 1, -128, -128, -128, -128, 4};
+        assertThat(SegmentRecord.lengthAt(gibibyte, 0, gibibyte.length)).isEqualTo(gibibyte.length + 1 + (1 << 30));
+        byte[] tooLong = {0, 0, 0, 0, RecordKind.PUT.code, 1, -1, -1, -1, -1, 7};
+        assertThat(SegmentRecord.lengthAt(tooLong, 0, tooLong.length)).isZero();
+    }
+
+    @Test
     void aLocationIsFoundWhenTheNumbersOfSegmentsHaveOutgrownTwoBytes() {
         Location location = new Location(3 * 65_536 + 1, (1L << 40) - 1, SegmentRecord.MAX_BYTES);
         assertThat(Location.decode(location.encode(), 3 * 65_536 - 9)).isEqualTo(location);
