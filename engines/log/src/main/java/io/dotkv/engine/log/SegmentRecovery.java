@@ -18,7 +18,10 @@ final class SegmentRecovery {
         this.scanner = new SegmentScanner(segment);
     }
 
-    /** Returns false, and changes nothing, when the segment is damaged, so that what it held is unknown. */
+    /**
+     * Returns false, and changes nothing, when the segment is damaged, so that what it held is unknown. An error of the
+     * system is thrown instead, since it may pass.
+     */
     static boolean run(Segment segment, boolean isNewest, LogPorts ports, LogSettings settings) throws IOException {
         SegmentRecovery recovery = new SegmentRecovery(segment);
         if (!recovery.findEnd(isNewest)) {
@@ -38,7 +41,7 @@ final class SegmentRecovery {
         return true;
     }
 
-    private boolean findEnd(boolean isNewest) {
+    private boolean findEnd(boolean isNewest) throws IOException {
         OptionalLong salt = FileHeader.read(segment.file);
         try {
             for (SegmentRecord record = scanner.next(); record != null; record = scanner.next()) {
@@ -51,8 +54,11 @@ final class SegmentRecovery {
                 }
             }
             return isNewest && !wasSynced(scanner.position(), salt);
-        } catch (IOException unreadable) {
-            return false;
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read " + Segment.name(segment.number) + ": " + e.getMessage() + ". If the error stays, "
+                            + "move that file away; the node then fetches all its partitions from other nodes",
+                    e);
         }
     }
 
