@@ -23,6 +23,9 @@ final class HintFile implements AutoCloseable {
     static final int CONTINUES_RUN = 2;
     static final int LAST = 3;
 
+    /** Far more than a block with the longest keys has. */
+    private static final int MAX_BLOCK_BYTES = 16 << 20;
+
     private final DiskFile file;
     private final Segment segment;
     private final List<Long> runStarts = new ArrayList<>();
@@ -128,7 +131,7 @@ final class HintFile implements AutoCloseable {
         /** Returns its role. */
         private int readBlock() throws IOException, MalformedException {
             int length = Ints.fromByteArray(read(Integer.BYTES));
-            if (length < 0 || length > Math.min(segment.hintBytes - position, SegmentRecord.MAX_BYTES)) {
+            if (length < 0 || length > Math.min(segment.hintBytes - position, MAX_BLOCK_BYTES)) {
                 throw new MalformedException("a block has a length of " + length);
             }
             block = ByteReader.checked(read(length));

@@ -79,6 +79,11 @@ record SegmentRecord(RecordKind kind, byte[] key, byte[] value, Location locatio
     private static int checksum(byte[] bytes, int start, Location location) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, start + KIND, location.length() - KIND);
+        return checksum(crc, location);
+    }
+
+    /** @param crc of the record's bytes behind the checksum */
+    static int checksum(CRC32C crc, Location location) {
         long place = (location.segment() * 0xc2b2ae3d27d4eb4fL + location.offset()) * 0x9e3779b97f4a7c15L;
         return (int) (crc.getValue() ^ (place >>> 32));
     }

@@ -2,11 +2,16 @@ package io.dotkv.engine.log;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of a segment one after the other. One thread at a time. */
 final class SegmentScanner {
     private static final int WINDOW_BYTES = 128 << 10;
+
+    /** A longer record is checked before it gets memory, since its length may be what is damaged. */
+    private static final int TRUSTED_BYTES = 16 << 20;
 
     private final Segment segment;
     private final long size;
@@ -46,8 +51,24 @@ final class SegmentScanner {
         if (length == 0 || length > Math.min(maxBytes, size - offset)) {
             return null;
         }
+        Location location = new Location(segment.number, offset, length);
+        if (length > TRUSTED_BYTES && !matchesChecksum(location)) {
+            return null;
+        }
         start = fetch(offset, length);
-        return SegmentRecord.decode(window, start, new Location(segment.number, offset, length));
+        return SegmentRecord.decode(window, start, location);
+    }
+
+    private boolean matchesChecksum(Location location) throws IOException {
+        int start = fetch(location.offset(), Integer.BYTES);
+        int stored = ByteBuffer.wrap(window).getInt(start);
+        CRC32C crc = new CRC32C();
+        for (long done = Integer.BYTES; done < location.length(); done += WINDOW_BYTES) {
+            int bytes = (int) Math.min(WINDOW_BYTES, location.length() - done);
+            start = fetch(location.offset() + done, bytes);
+            crc.update(window, start, bytes);
+        }
+        return stored == SegmentRecord.checksum(crc, location);
     }
 
     /** Where these bytes are in the window. */
