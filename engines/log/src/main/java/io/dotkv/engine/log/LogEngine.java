@@ -136,18 +136,23 @@ public final class LogEngine implements Engine {
 
     @Override
     public @Nullable String whyFull() {
-        if (index.whyFull() != null) {
-            return "the index of the log engine is full; delete keys, add nodes, or restart the node with more "
-                    + "--memory-mib";
-        }
-        long free = freeBytes();
-        long needed = merger.neededFreeBytes();
-        if (free >= needed) {
-            return null;
+        String ofIndex = index.whyFull() == null
+                ? null
+                : "the index of the log engine is full; delete keys, add nodes, or restart the node with more "
+                        + "--memory-mib";
+        if (!isDiskFull()) {
+            return ofIndex;
         }
         writer.mergeSoon();
-        return "the disk is nearly full: " + (free >> 20) + " MiB are free, and the log engine keeps " + (needed >> 20)
+        String ofDisk = "the disk is nearly full: " + (freeBytes() >> 20) + " MiB are free, and the log engine keeps "
+                + (merger.neededFreeBytes() >> 20)
                 + " MiB for merging; delete keys, add nodes, or make room on the disk";
+        return ofIndex == null ? ofDisk : ofDisk + ". Also, " + ofIndex;
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return freeBytes() < merger.neededFreeBytes();
     }
 
     @Override

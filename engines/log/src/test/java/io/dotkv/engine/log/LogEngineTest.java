@@ -45,6 +45,11 @@ class LogEngineTest extends EngineContract {
             write(engine, batch -> IntStream.range(0, 500).forEach(n -> batch.put(key(prefix + n), value("v"))));
         }
         assertThat(engine.whyFull()).contains("the index of the log engine is full", "--memory-mib");
+        assertThat(engine.isDiskFull()).isFalse();
+        rig.disk.limitTo(rig.disk.usedBytes() + (1 << 20));
+        assertThat(engine.isDiskFull()).isTrue();
+        assertThat(engine.whyFull()).contains("the disk is nearly full", "the index of the log engine is full");
+        rig.disk.heal();
         engine.close();
 
         indexBytes = 2 << 20;

@@ -69,6 +69,11 @@ public interface Engine extends View, AutoCloseable {
         return null;
     }
 
+    /** Whether its disk makes it {@linkplain #whyFull full}, whatever its {@link #room} says. Asks the system. */
+    default boolean isDiskFull() {
+        return false;
+    }
+
     /** How much of its memory for keys it uses. Cheap: it is asked for each write. */
     default Room room() {
         return Room.UNLIMITED;

@@ -72,6 +72,11 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public boolean isDiskFull() {
+        return engine.isDiskFull();
+    }
+
+    @Override
     public Room room() {
         return engine.room();
     }
