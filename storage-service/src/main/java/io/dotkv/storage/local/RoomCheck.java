@@ -1,6 +1,7 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -18,14 +19,16 @@ import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses the writes that a full engine has no room for, before they are queued. What frees room is never refused.
+ * Refuses the writes that a full engine has no room for, before they are queued. Deletes of stored keys go on.
  *
  * <p>Clients are refused first. Replicas go on for a part of the reserve, so that nodes that fill up together end with
  * the same data. {@code docs/internals/decisions/0081-memory-engine.md} has the reasons. Any thread; never blocks.
@@ -45,8 +48,21 @@ final class RoomCheck {
         FULL,
         /** Replicas' writes that add data are refused as well. */
         OVERFULL,
-        /** Only what replaces or removes something stored is taken: deletes of absent keys leave records too. */
+        /** Not the memory is full, but a disk. Each write is appended whole, so only removals are taken. */
+        NO_DISK,
+        /**
+         * Only deletes of stored keys are taken. Those of absent keys leave records too, and a snapshot keeps each
+         * version of a row that is written again.
+         */
         EXHAUSTED
+    }
+
+    /** What a client's write does to a row, the most harmless first. */
+    private enum Effect {
+        DELETES,
+        REMOVES_PART,
+        RENEWS,
+        ADDS
     }
 
     private final Engine engine;
@@ -76,7 +92,7 @@ final class RoomCheck {
         Room room = engine.room();
         long above = room.usedBytes() - room.capacityBytes();
         if (above < 0) {
-            return isFullOtherwise ? Level.OVERFULL : Level.ROOM;
+            return isFullOtherwise ? Level.NO_DISK : Level.ROOM;
         }
         long step = Math.min(room.reserveBytes() / 3, STEP_BYTES + room.capacityBytes() / 64);
         return above >= 2 * step ? Level.EXHAUSTED : above >= step ? Level.OVERFULL : Level.FULL;
@@ -86,7 +102,7 @@ final class RoomCheck {
     @Nullable
     Refusal refusal(StorageState state, Requests.Mutate request) {
         Level level = level();
-        return level == Level.ROOM || takes(level, state, request.key(), adds(request.mutation()))
+        return level == Level.ROOM || takes(level, state, request.key(), effectOf(request.mutation()))
                 ? null
                 : refusal(state);
     }
@@ -130,46 +146,87 @@ final class RoomCheck {
     private static boolean takes(Level level, StorageState state, PaxosCall call) {
         if (call.step() instanceof PaxosCall.Propose propose
                 && !propose.transaction().isRead()) {
-            return takes(level, state, call.key(), adds(propose.transaction()));
-        } else if (call.step() instanceof PaxosCall.Accept(Row row, long _) && !row.isEmpty()) {
-            return takes(level, state, new Delta(call.key(), row.leaves(), row.context(), List.of()));
+            return takes(level, state, call.key(), effectOf(propose.transaction()));
+        } else if (call.step() instanceof PaxosCall.Accept accept && !accept.row().isEmpty()) {
+            return takes(level, state, call.key(), accept);
         }
         return true;
     }
 
+    /** Also the proposal of a strict delete has a leaf, and a strict read sends one that is stored again. */
+    private static boolean takes(Level level, StorageState state, Key key, PaxosCall.Accept accept) {
+        Row row = accept.row();
+        if (level == Level.FULL || (level != Level.EXHAUSTED && accept.deletedVersion() != 0)) {
+            return true;
+        } else if (level == Level.OVERFULL) {
+            return takes(level, state, new Delta(key, row.leaves(), row.context(), List.of()));
+        }
+        List<Leaf> stored = stored(state, key);
+        return stored.containsAll(row.leaves())
+                || Leaf.sizeBytes(row.leaves()) < Leaf.sizeBytes(covered(stored, row.context()));
+    }
+
     /** Of a client's write. */
-    private static boolean takes(Level level, StorageState state, Key key, boolean adds) {
-        return !adds && (level != Level.EXHAUSTED || !stored(state, key).isEmpty());
+    private static boolean takes(Level level, StorageState state, Key key, Effect effect) {
+        return switch (level) {
+            case ROOM -> true;
+            case FULL, OVERFULL -> effect != Effect.ADDS;
+            case NO_DISK -> effect == Effect.DELETES || effect == Effect.REMOVES_PART;
+            case EXHAUSTED -> effect == Effect.DELETES && !stored(state, key).isEmpty();
+        };
     }
 
     /** Of a replica's write. */
     private static boolean takes(Level level, StorageState state, Delta delta) {
-        if (level == Level.FULL || (level == Level.OVERFULL && delta.leaves().isEmpty())) {
-            return true;
-        }
-        List<Leaf> replaced = stored(state, delta.key()).stream()
-                .filter(leaf -> delta.context().contains(leaf.dot()))
-                .toList();
-        long growth = Leaf.sizeBytes(delta.leaves()) - Leaf.sizeBytes(replaced);
-        boolean isRecorded = delta.history().isPresent() && !delta.leaves().isEmpty();
-        return !replaced.isEmpty() && !isRecorded && growth <= (level == Level.OVERFULL ? RECORD_BYTES : 0);
-    }
-
-    private static boolean adds(Mutation<?> mutation) {
-        return switch (mutation) {
-            case Mutation.Replace<?> replace -> replace.payload().isPresent();
-            case Mutation.Typed<?> typed ->
-                !typed.update().steps().stream()
-                        .map(Step::change)
-                        .allMatch(change -> change instanceof TypeChange.Remove
-                                || change instanceof TypeChange.Clear
-                                || change instanceof TypeChange.Renew);
+        boolean isRemoval = delta.leaves().isEmpty();
+        return switch (level) {
+            case ROOM, FULL -> true;
+            case OVERFULL -> isRemoval || addsNextToNothing(delta, stored(state, delta.key()));
+            case NO_DISK -> isRemoval;
+            case EXHAUSTED -> isRemoval && coversAll(delta, stored(state, delta.key()));
         };
     }
 
-    private static boolean adds(Transaction transaction) {
-        return transaction.changes().stream()
-                .anyMatch(change -> change instanceof Transaction.Put || change instanceof Transaction.Increment);
+    private static boolean addsNextToNothing(Delta delta, List<Leaf> stored) {
+        List<Leaf> replaced = covered(stored, delta.context());
+        return !replaced.isEmpty()
+                && delta.history().isEmpty()
+                && Leaf.sizeBytes(delta.leaves()) - Leaf.sizeBytes(replaced) <= RECORD_BYTES;
+    }
+
+    private static boolean coversAll(Delta delta, List<Leaf> stored) {
+        return !stored.isEmpty() && covered(stored, delta.context()).size() == stored.size();
+    }
+
+    private static List<Leaf> covered(List<Leaf> leaves, DotSet context) {
+        return leaves.stream().filter(leaf -> context.contains(leaf.dot())).toList();
+    }
+
+    private static Effect effectOf(Mutation<?> mutation) {
+        return switch (mutation) {
+            case Mutation.Replace<?> replace -> replace.payload().isPresent() ? Effect.ADDS : Effect.DELETES;
+            case Mutation.Typed<?> typed -> worst(typed.update().steps().stream().map(RoomCheck::effectOf));
+        };
+    }
+
+    private static Effect effectOf(Step step) {
+        TypeChange change = step.change();
+        if (change instanceof TypeChange.Remove || change instanceof TypeChange.Clear) {
+            return Effect.REMOVES_PART;
+        }
+        return change instanceof TypeChange.Renew ? Effect.RENEWS : Effect.ADDS;
+    }
+
+    private static Effect effectOf(Transaction transaction) {
+        return worst(transaction.changes().stream().map(change -> switch (change) {
+            case Transaction.Delete _, Transaction.ReceiptMove _ -> Effect.DELETES;
+            case Transaction.Expire _ -> Effect.RENEWS;
+            case Transaction.Put _, Transaction.Increment _ -> Effect.ADDS;
+        }));
+    }
+
+    private static Effect worst(Stream<Effect> effects) {
+        return effects.max(Comparator.naturalOrder()).orElse(Effect.DELETES);
     }
 
     /** The leaves of a key; none where that cannot be told without the disk. */

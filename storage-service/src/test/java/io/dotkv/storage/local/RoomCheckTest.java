@@ -21,8 +21,10 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.StorageRig;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
@@ -132,8 +134,35 @@ class RoomCheckTest {
         assertFull(apply(delete("absent")));
         assertFull(mutate(deleting("absent")));
         assertFull(apply(put("a", 11, stored)));
+        assertFull(apply(put("a", 10, stored)));
+        assertFull(apply(put("a", 1, stored)));
+        assertFull(mutate(renewing("b")));
+        assertFull(propose(Transaction.of(new Transaction.Expire(Bytes.utf8("k"), 1000))));
         done(apply(delete("a", stored)));
         done(mutate(deleting("b")));
+    }
+
+    @Test
+    void withItsReserveNearlyGoneItRewritesNoRowForTheRemovalOfAPart() {
+        Delta one = put("a", 10);
+        Delta other = put("a", 10);
+        done(apply(one));
+        done(apply(other));
+        usedBytes = EXHAUSTED;
+
+        assertFull(apply(delete("a", one)));
+        done(apply(delete("a", one, other)));
+    }
+
+    @Test
+    void withItsReserveNearlyGoneItAcceptsOnlyProposalsThatItHasOrThatAreSmaller() {
+        Delta stored = put("ignored", 100);
+        done(accept(stored, 0));
+        usedBytes = EXHAUSTED;
+
+        done(accept(stored, 0));
+        assertFull(accept(put("ignored", 100, stored), 0));
+        done(accept(put("ignored", 10, stored), 0));
     }
 
     @Test
@@ -174,13 +203,29 @@ class RoomCheckTest {
 
     @Test
     void anEngineThatIsFullForAnotherReasonTakesNothingNewFromAnybody() {
+        Delta stored = put("c", 10);
+        done(apply(stored));
         isDiskFull = true;
         Until.isTrue(
                 "puts are refused",
                 () -> mutate(putting("a", "1")).toCompletableFuture().join() instanceof Outcome.Refused);
 
         assertFull(apply(put("b", 1)));
+        assertFull(apply(put("c", 10, stored)));
+        assertFull(mutate(renewing("c")));
+        assertFull(accept(put("ignored", 10), 0));
+        done(accept(put("ignored", 10), 1));
+        done(apply(delete("c", stored)));
+        done(apply(delete("absent")));
         done(mutate(deleting("a")));
+    }
+
+    private static Requests.Mutate renewing(String key) {
+        return new Requests.Mutate(1, Key.of(key), new Mutation.Typed<>(Update.renewal(0)), "", soon());
+    }
+
+    private CompletionStage<Outcome<PaxosReply>> accept(Delta proposal, long deletedVersion) {
+        return paxos(new PaxosCall.Accept(new Row(proposal.leaves(), proposal.context()), deletedVersion));
     }
 
     private static void assertFull(CompletionStage<? extends Outcome<?>> answer) {
