@@ -18,6 +18,8 @@ import io.dotkv.telemetry.metrics.NodeMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -71,13 +73,22 @@ final class Node {
         metrics.observe(security);
         metrics.observe(log);
         this.layers = new Layers(settings, ports, metrics, this::fail);
-        layers.build();
-        this.server = new NodeServer(
-                new ServerSettings(settings.listen().socketAddress(), settings.wireCompression(), settings.memory()),
-                ports.loops(),
-                security,
-                layers.services(),
-                layers.observers());
+        try {
+            layers.build();
+            this.server = new NodeServer(
+                    new ServerSettings(settings.listen().socketAddress(), settings.wireCompression(), settings.memory()),
+                    ports.loops(),
+                    security,
+                    layers.services(),
+                    layers.observers());
+        } catch (IOException | RuntimeException e) {
+            // An engine in memory has loaded its data, and only its close saves that again.
+            metrics.close();
+            layers.leave();
+            close();
+            ports.close();
+            throw e;
+        }
     }
 
     /** Runs a node until the process is told to end; the exit code. */
@@ -97,15 +108,19 @@ final class Node {
         if (!canOpenEnough(settings) || !canListen(settings)) {
             return FAILED;
         }
+        CompletableFuture<Optional<Node>> built = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> endOfProcess(settings, built), "dotkv-stop"));
         Node node;
         try {
             DataFolder.prepare(settings);
             node = new Node(settings, log);
+            built.complete(Optional.of(node));
         } catch (IOException | EngineException e) {
             LOG.error("node {} cannot start: {}{}", settings.name(), e.getMessage(), FileErrors.behind(e));
             return FAILED;
+        } finally {
+            built.complete(Optional.empty());
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(node::endOfProcess, "dotkv-stop"));
         settings.parentPid().ifPresent(parent -> ParentWatch.onGone(parent, () -> stopAfter(parent)));
         boolean isStarted = false;
         try {
@@ -166,10 +181,16 @@ final class Node {
         return "Is it an address of this machine, and may this user take the port? Choose another with --listen";
     }
 
+    /** The opening of a durable engine can be cut short. One in memory has to save what it has loaded. */
+    private static void endOfProcess(NodeSettings settings, CompletableFuture<Optional<Node>> built) {
+        Optional<Node> node = settings.storage().engine().isDurable() ? built.getNow(Optional.empty()) : built.join();
+        node.ifPresent(Node::stopAndHalt);
+    }
+
     /**
      * The exit code of a process that a signal ends is the signal's; one that stopped as it was told to ends with 0.
      */
-    private void endOfProcess() {
+    private void stopAndHalt() {
         stop();
         log.stop();
         Runtime.getRuntime().halt(failed || !isStopped ? FAILED : 0);
@@ -180,7 +201,10 @@ final class Node {
         System.exit(0);
     }
 
-    boolean start() {
+    synchronized boolean start() {
+        if (stopping.get()) {
+            return false;
+        }
         try {
             server.start();
         } catch (IOException e) {

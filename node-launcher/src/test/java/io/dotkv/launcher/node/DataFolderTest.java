@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.kernel.testkit.Until;
@@ -11,6 +12,7 @@ import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.telemetry.live.LogQueue;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -207,6 +209,21 @@ class DataFolderTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("belongs to a node with --engine memory");
         assertThat(files()).isEqualTo(before);
+    }
+
+    @Test
+    void aNodeInMemoryKeepsItsDataOverAStartThatFailsAboveTheStorage() throws IOException {
+        NodeSettings settings = settings("--engine", "memory");
+        new Started(settings).work().close();
+        Path dump = data.resolve("storage/memory.data/dump");
+        long savedBytes = Files.size(dump);
+        Files.write(data.resolve("cluster/cluster.members"), new byte[0]);
+
+        LogQueue log = LogQueue.install(new LoggerContext().getLogger("none"));
+        assertThatThrownBy(() -> new Node(settings, log)).isInstanceOf(IOException.class);
+        log.stop();
+
+        assertThat(dump).hasSize(savedBytes);
     }
 
     @Test

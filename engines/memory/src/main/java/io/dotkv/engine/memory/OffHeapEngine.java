@@ -108,6 +108,7 @@ final class OffHeapEngine extends ForwardingEngine {
         return why == null ? null : why + "; delete keys, add nodes, or restart the node with more --memory-mib";
     }
 
+    /** @throws EngineException when the data is not saved. All is closed even so */
     @Override
     public void close() {
         if (isClosed.getAndSet(true)) {
@@ -120,7 +121,7 @@ final class OffHeapEngine extends ForwardingEngine {
             dump.save(map);
             LOG.info("Saved {} MiB of data for the next start.", map.usedBytes() >> 20);
         } catch (IOException | EngineException e) {
-            LOG.error("The data is not saved, and the node will start empty: {}", e.getMessage());
+            throw new EngineException("the data is not saved, and the node will start empty: " + e.getMessage(), e);
         }
     }
 }

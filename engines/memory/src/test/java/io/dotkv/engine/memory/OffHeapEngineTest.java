@@ -112,11 +112,20 @@ class OffHeapEngineTest extends EngineContract {
 
     @Test
     void nothingIsSavedWhenACheckpointHasFailed() {
-        try (Engine engine = open()) {
-            write(engine, batch -> batch.put(ROW, value("before")));
-            write(engine, batch -> batch.put(Arrays.copyOf(ROW, Records.MAX_KEY_BYTES + 1), value("cannot be put")));
-        }
+        Engine engine = open();
+        write(engine, batch -> batch.put(ROW, value("before")));
+        write(engine, batch -> batch.put(Arrays.copyOf(ROW, Records.MAX_KEY_BYTES + 1), value("cannot be put")));
+
+        assertThatThrownBy(engine::close).isInstanceOf(EngineException.class);
         assertThat(dump()).doesNotExist();
+    }
+
+    @Test
+    void aCloseFailsWhenTheDumpCannotBeWritten() throws IOException {
+        Engine engine = filled("a");
+        Files.createDirectory(dump());
+
+        assertThatThrownBy(engine::close).isInstanceOf(EngineException.class).hasMessageContaining("start empty");
     }
 
     @Test
