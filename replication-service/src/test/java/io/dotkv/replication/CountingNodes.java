@@ -22,6 +22,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
@@ -52,6 +53,7 @@ final class CountingNodes {
     private final Map<NodeId, Storage> peers = new LinkedHashMap<>();
     private final List<Runnable> watchers = new ArrayList<>();
     private final List<ClientApi> apis = new ArrayList<>();
+    private final List<CountingEngine> engines = new ArrayList<>();
     private long reads;
     private long entries;
     private long writtenBytes;
@@ -85,8 +87,9 @@ final class CountingNodes {
     }
 
     private Storage newStorage(int seed) {
+        engines.add(new CountingEngine());
         return new LocalStorage(
-                new CountingEngine(),
+                engines.getLast(),
                 new MemoryIdentityStore(),
                 StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
                 new StoragePorts(
@@ -126,6 +129,11 @@ final class CountingNodes {
         return apis.get(request % apis.size());
     }
 
+    /** From now on the storage of this node refuses what clients add. */
+    void fill(int node) {
+        engines.get(node).room = new Room(1000, 1000, 300);
+    }
+
     /** All so far. */
     Cost cost() {
         return new Cost((double) reads, (double) entries, (double) writtenBytes, (double) calls, (double)
@@ -133,8 +141,15 @@ final class CountingNodes {
     }
 
     private final class CountingEngine extends ForwardingEngine implements Engine.Changes {
+        private Room room = Room.UNLIMITED;
+
         CountingEngine() {
             super(new MemoryEngine());
+        }
+
+        @Override
+        public Room room() {
+            return room;
         }
 
         @Override

@@ -20,6 +20,7 @@ import io.dotkv.replication.strict.paxos.PaxosAttempt;
 import io.dotkv.replication.strict.paxos.ProposerRoute;
 import io.dotkv.replication.strict.paxos.StrictCall;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
@@ -51,6 +52,7 @@ public final class PendingTransaction extends Timers.Alarm {
     private final long heldUntilNanos;
     private final CompletableFuture<Result<Chosen>> result = new CompletableFuture<>();
     private final List<NodeId> avoided = new ArrayList<>();
+    private final List<NodeId> full = new ArrayList<>();
     private final Span parent = Span.current();
     private final Span span = parent.child("coordinate transaction");
     private @Nullable Running running;
@@ -131,9 +133,9 @@ public final class PendingTransaction extends Timers.Alarm {
 
     private synchronized Optional<NodeId> proposer(Topology topology) {
         return route.proposer(topology, partition, avoided::contains).or(() -> {
-            avoided.clear();
-            return route.proposer(topology, partition, node -> false);
-        });
+            avoided.retainAll(full);
+            return route.proposer(topology, partition, avoided::contains);
+        }).or(() -> route.proposer(topology, partition, node -> false));
     }
 
     @Override
@@ -187,8 +189,21 @@ public final class PendingTransaction extends Timers.Alarm {
                 case PaxosAttempt.Succeed(Chosen chosen) -> answer(new Result.Done<>(chosen));
                 case PaxosAttempt.Refuse(Failure failure) -> fail(failure);
                 case PaxosAttempt.Retry retry -> retry(retry);
+                case PaxosAttempt.NoRoom(NodeId proposer, Failure failure) -> {
+                    if (mayOtherHaveRoom(proposer)) {
+                        retry(new PaxosAttempt.Retry(proposer + ": " + Room.FULL, Optional.of(proposer)));
+                    } else {
+                        fail(failure);
+                    }
+                }
             }
         }
+    }
+
+    private synchronized boolean mayOtherHaveRoom(NodeId proposer) {
+        full.add(proposer);
+        return route.proposer(Objects.requireNonNull(port.topology().get()), partition, full::contains)
+                .isPresent();
     }
 
     private void answered(Running of, PaxosAttempt.Ask ask, Outcome<PaxosReply> outcome) {

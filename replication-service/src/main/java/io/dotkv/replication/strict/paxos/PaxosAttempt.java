@@ -76,6 +76,9 @@ public final class PaxosAttempt {
     /** No attempt can succeed. */
     public record Refuse(Failure failure) implements Effect {}
 
+    /** The proposer has no room. The failure holds if no other has. */
+    public record NoRoom(NodeId proposer, Failure failure) implements Effect {}
+
     /** Another attempt may succeed, with another proposer if one is named. */
     public record Retry(String trouble, Optional<NodeId> avoided) implements Effect {}
 
@@ -140,10 +143,10 @@ public final class PaxosAttempt {
                         call.subject() + " was not done: " + Group.TOO_MANY_IDS + ". Retry later. If this lasts, use "
                                 + "ids of the form NAME#NUMBER with few names.")));
             case Outcome.Refused<PaxosReply>(Refusal refusal)
-            when refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE
-                    || refusal.detail().contains(Room.FULL) ->
-                end(new Refuse(FailureMessages.refused(
-                        call.subject(), candidates.nodes().get(start.proposer), refusal)));
+            when refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE -> end(new Refuse(failureOf(refusal)));
+            case Outcome.Refused<PaxosReply>(Refusal refusal)
+            when refusal.detail().contains(Room.FULL) ->
+                end(new NoRoom(candidates.nodes().get(start.proposer), failureOf(refusal)));
             case Outcome.Refused<PaxosReply>(Refusal refusal) ->
                 retry(
                         trouble(start.proposer, outcome),
@@ -151,6 +154,10 @@ public final class PaxosAttempt {
                                 && refusal.reason() != Refusal.Reason.EXPIRED);
             case Outcome.Unknown<PaxosReply> _ -> retry(trouble(start.proposer, outcome), true);
         };
+    }
+
+    private Failure failureOf(Refusal refusal) {
+        return FailureMessages.refused(call.subject(), candidates.nodes().get(start.proposer), refusal);
     }
 
     private List<Effect> accept(PaxosReply.Proposed reply) throws MalformedException {
