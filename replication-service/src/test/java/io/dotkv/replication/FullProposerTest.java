@@ -1,6 +1,7 @@
 package io.dotkv.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.replication.api.Principal;

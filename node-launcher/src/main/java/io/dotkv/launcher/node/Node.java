@@ -76,7 +76,8 @@ final class Node {
         try {
             layers.build();
             this.server = new NodeServer(
-                    new ServerSettings(settings.listen().socketAddress(), settings.wireCompression(), settings.memory()),
+                    new ServerSettings(
+                            settings.listen().socketAddress(), settings.wireCompression(), settings.memory()),
                     ports.loops(),
                     security,
                     layers.services(),

@@ -132,10 +132,12 @@ public final class PendingTransaction extends Timers.Alarm {
     }
 
     private synchronized Optional<NodeId> proposer(Topology topology) {
-        return route.proposer(topology, partition, avoided::contains).or(() -> {
-            avoided.retainAll(full);
-            return route.proposer(topology, partition, avoided::contains);
-        }).or(() -> route.proposer(topology, partition, node -> false));
+        return route.proposer(topology, partition, avoided::contains)
+                .or(() -> {
+                    avoided.retainAll(full);
+                    return route.proposer(topology, partition, avoided::contains);
+                })
+                .or(() -> route.proposer(topology, partition, node -> false));
     }
 
     @Override

@@ -147,7 +147,8 @@ final class RoomCheck {
         if (call.step() instanceof PaxosCall.Propose propose
                 && !propose.transaction().isRead()) {
             return takes(level, state, call.key(), effectOf(propose.transaction()));
-        } else if (call.step() instanceof PaxosCall.Accept accept && !accept.row().isEmpty()) {
+        } else if (call.step() instanceof PaxosCall.Accept accept
+                && !accept.row().isEmpty()) {
             return takes(level, state, call.key(), accept);
         }
         return true;
@@ -205,7 +206,8 @@ final class RoomCheck {
     private static Effect effectOf(Mutation<?> mutation) {
         return switch (mutation) {
             case Mutation.Replace<?> replace -> replace.payload().isPresent() ? Effect.ADDS : Effect.DELETES;
-            case Mutation.Typed<?> typed -> worst(typed.update().steps().stream().map(RoomCheck::effectOf));
+            case Mutation.Typed<?> typed ->
+                worst(typed.update().steps().stream().map(RoomCheck::effectOf));
         };
     }
 
