@@ -48,7 +48,7 @@ final class RoomCheck {
         FULL,
         /** Replicas' writes that add data are refused as well. */
         OVERFULL,
-        /** Not the memory is full, but a disk. Each write is appended whole, so only removals are taken. */
+        /** The disk is full. Each write is appended whole, so only removals are taken. */
         NO_DISK,
         /**
          * Only deletes of stored keys are taken. Those of absent keys leave records too, and a snapshot keeps each
@@ -68,8 +68,7 @@ final class RoomCheck {
     private final Engine engine;
     private volatile @Nullable String why;
 
-    /** Whether it is full for another reason than its memory. Nothing is known of its reserve then. */
-    private volatile boolean isFullOtherwise;
+    private volatile boolean isDiskFull;
 
     RoomCheck(Engine engine) {
         this.engine = engine;
@@ -77,9 +76,8 @@ final class RoomCheck {
 
     /** Asks the engine, which may make room on that occasion. Called several times a second, by one thread. */
     void look() {
-        boolean hadRoom = !engine.room().isFull();
         String now = engine.whyFull();
-        isFullOtherwise = now != null && hadRoom && !engine.room().isFull();
+        isDiskFull = now != null && engine.isDiskFull();
         if (now != null && why == null) {
             LOG.warn("The storage is full and refuses writes that add data: {}.", now);
         } else if (now == null && why != null) {
@@ -92,10 +90,13 @@ final class RoomCheck {
         Room room = engine.room();
         long above = room.usedBytes() - room.capacityBytes();
         if (above < 0) {
-            return isFullOtherwise ? Level.NO_DISK : Level.ROOM;
+            return isDiskFull ? Level.NO_DISK : Level.ROOM;
         }
         long step = Math.min(room.reserveBytes() / 3, STEP_BYTES + room.capacityBytes() / 64);
-        return above >= 2 * step ? Level.EXHAUSTED : above >= step ? Level.OVERFULL : Level.FULL;
+        if (above >= 2 * step) {
+            return Level.EXHAUSTED;
+        }
+        return isDiskFull ? Level.NO_DISK : above >= step ? Level.OVERFULL : Level.FULL;
     }
 
     /** Why a mutation is refused; null when it is not. */

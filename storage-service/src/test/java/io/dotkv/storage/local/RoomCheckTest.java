@@ -71,6 +71,11 @@ class RoomCheckTest {
         }
 
         @Override
+        public boolean isDiskFull() {
+            return isDiskFull;
+        }
+
+        @Override
         public @Nullable String whyFull() {
             return isDiskFull || room().isFull() ? "delete keys" : null;
         }
@@ -202,7 +207,7 @@ class RoomCheckTest {
     }
 
     @Test
-    void anEngineThatIsFullForAnotherReasonTakesNothingNewFromAnybody() {
+    void anEngineWhoseDiskIsFullTakesNothingNewFromAnybody() {
         Delta stored = put("c", 10);
         done(apply(stored));
         isDiskFull = true;
@@ -211,6 +216,8 @@ class RoomCheckTest {
                 () -> mutate(putting("a", "1")).toCompletableFuture().join() instanceof Outcome.Refused);
 
         assertFull(apply(put("b", 1)));
+        assertFull(apply(put("c", 10, stored)));
+        usedBytes = FULL;
         assertFull(apply(put("c", 10, stored)));
         assertFull(mutate(renewing("c")));
         assertFull(accept(put("ignored", 10), 0));
