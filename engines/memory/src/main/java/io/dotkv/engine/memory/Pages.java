@@ -60,7 +60,10 @@ final class Pages {
     }
 
     private void take(int count) {
-        MemorySegment block = arena.allocate((long) count * BYTES, Long.BYTES);
+        long bytes = (long) count * BYTES;
+        MemorySegment block = HugePages.ARE_SUPPORTED && bytes == HugePages.BYTES
+                ? HugePages.allocate(arena)
+                : arena.allocate(bytes, Long.BYTES);
         MemorySegment[] all = segments;
         if (taken + count >= all.length) {
             all = Arrays.copyOf(all, 2 * (taken + count));
