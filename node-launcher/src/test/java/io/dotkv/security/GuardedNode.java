@@ -24,6 +24,7 @@ import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.backup.grpc.BackupGrpcService;
 import io.dotkv.replication.feed.grpc.FeedGrpcService;
+import io.dotkv.replication.grpc.Pipelines;
 import io.dotkv.replication.grpc.ReplicationGrpcService;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
@@ -108,12 +109,8 @@ final class GuardedNode implements AutoCloseable {
                         security.service(),
                         new Members(),
                         new ReplicationGrpcService(
-                                rpcs,
-                                new StrictGrpcService(rpcs),
-                                () -> "id",
-                                new ByteBudget(1 << 20),
-                                () -> Runnable::run),
-                        new StrictGrpcService(rpcs),
+                                new Pipelines(rpcs, new ByteBudget(1 << 20), () -> Runnable::run), () -> "id"),
+                        new StrictGrpcService(new Pipelines(rpcs, new ByteBudget(1 << 20), () -> Runnable::run)),
                         new LockGrpcService(rpcs),
                         new FeedGrpcService(rpcs),
                         new BackupGrpcService(rpcs))

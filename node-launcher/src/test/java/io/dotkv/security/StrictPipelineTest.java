@@ -4,18 +4,20 @@ import static io.dotkv.security.GuardedNode.PATIENCE;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.dotkv.client.CallFailed;
 import io.dotkv.client.Channels;
 import io.dotkv.client.Credentials;
 import io.dotkv.client.Endpoint;
-import io.dotkv.client.Route;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.PipelineResponse;
+import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.User;
+import io.dotkv.proto.strict.v1.PipelineRequest;
+import io.dotkv.proto.strict.v1.PipelineResponse;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
@@ -23,8 +25,13 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.tls.TlsFiles;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,8 +52,7 @@ final class StrictPipelineTest {
     private final List<String> served = new CopyOnWriteArrayList<>();
     private GuardedNode node;
     private Channels channels;
-    private Route pipeline;
-    private Route calls;
+    private Channel channel;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
@@ -62,14 +68,11 @@ final class StrictPipelineTest {
                         .addGrants(Grant.newBuilder().setRole(Role.READ_WRITE).setPrefix("b/")))
                 .build());
         channels = new Channels(Credentials.of(TlsFiles.read(folder.resolve("web")), ""));
-        Endpoint endpoint = Endpoint.parse("127.0.0.1:" + node.port());
-        pipeline = Route.Path.STREAM.to(endpoint, channels);
-        calls = Route.Path.UNARY.to(endpoint, channels);
+        channel = channels.to(Endpoint.parse("127.0.0.1:" + node.port()));
     }
 
     @AfterAll
     void stop() {
-        pipeline.close();
         channels.close();
         node.close();
     }
@@ -92,60 +95,79 @@ final class StrictPipelineTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            StrictGet       | strict_get { key: 'r/k' }
-            StrictPut       | strict_put { key: 'w/k' value: 'v' }
-            StrictDelete    | strict_delete { key: 'w/k' }
-            StrictIncrement | strict_increment { key: 'b/k' }
-            StrictBatch     | strict_batch { operations { put { key: 'b/k' value: 'v' } } }
+            Get       | get { key: 'r/k' }
+            Put       | put { key: 'w/k' value: 'v' }
+            Delete    | delete { key: 'w/k' }
+            Increment | increment { key: 'b/k' }
+            Batch     | batch { operations { put { key: 'b/k' value: 'v' } } }
             """)
     void anAllowedOperationHasTheAnswerOfItsCall(String name, String request) throws Exception {
         served.clear();
-        assertThat(end(pipeline, request)).isInstanceOf(PipelineResponse.class).isEqualTo(end(calls, request));
-        assertThat(served).hasSize(2).startsWith("dotkv.replication.v1.ReplicationService/Pipeline/" + name);
+        assertThat(piped(request)).isInstanceOf(Message.class).isEqualTo(called(request));
+        assertThat(served).hasSize(2).startsWith("dotkv.strict.v1.StrictService/Pipeline/" + name);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            strict_get { key: 'w/k' }
-            strict_put { key: 'r/k' value: 'v' }
-            strict_put { key: 'w/k' value: 'v' only_if { absent: true } }
-            strict_delete { key: 'r/k' }
-            strict_increment { key: 'w/k' }
-            strict_batch { operations { put { key: 'w/k' value: 'v' } } }
-            strict_batch { operations { delete { key: 'b/{g}' } } operations { check { key: 'w/{g}' } } }
+            get { key: 'w/k' }
+            put { key: 'r/k' value: 'v' }
+            put { key: 'w/k' value: 'v' only_if { absent: true } }
+            delete { key: 'r/k' }
+            increment { key: 'w/k' }
+            batch { operations { put { key: 'w/k' value: 'v' } } }
+            batch { operations { delete { key: 'b/{g}' } } operations { check { key: 'w/{g}' } } }
             """)
     void anOperationWithoutItsRoleIsDeniedAsItsCall(String request) throws Exception {
         served.clear();
-        assertThat(end(pipeline, request))
-                .isEqualTo(end(calls, request))
-                .asString()
-                .contains("PERMISSION_DENIED");
+        assertThat(piped(request)).isEqualTo(called(request)).asString().startsWith("PERMISSION_DENIED");
         assertThat(served).isEmpty();
     }
 
     @Test
     void aWriteThatMayHaveBeenAppliedSaysSo() throws Exception {
-        String request = "strict_put { key: 'w/k' value: 'v' request_id: 'late' }";
-        assertThat(end(pipeline, request))
-                .isEqualTo(end(calls, request))
-                .asString()
-                .contains("UNKNOWN");
+        String request = "put { key: 'w/k' value: 'v' request_id: 'late' }";
+        assertThat(piped(request)).isEqualTo(called(request)).asString().contains("UNKNOWN");
     }
 
-    /** The answer without its id, or the failure as text. */
-    private static Object end(Route route, String request) throws Exception {
-        CompletableFuture<Object> end = new CompletableFuture<>();
-        route.send(TextFormat.parse(request, PipelineRequest.class).toBuilder(), PATIENCE, new Route.Ended() {
-            @Override
-            public void answered(PipelineResponse response) {
-                end.complete(response.toBuilder().clearId().build());
-            }
+    /** The answer, or the failure as text. */
+    private Object piped(String text) throws Exception {
+        var stream = StrictServiceGrpc.newBlockingV2Stub(channel)
+                .withDeadlineAfter(PATIENCE)
+                .pipeline();
+        stream.write(TextFormat.parse("id: 9 " + text, PipelineRequest.class));
+        stream.halfClose();
+        PipelineResponse response = stream.read();
+        assertThat(stream.read()).isNull();
+        assertThat(response.getId()).isEqualTo(9);
+        return response.hasFailure()
+                ? textOf(response.getFailure().getCode(), response.getFailure().getDetailsList())
+                : response.getField(PipelineResponse.getDescriptor()
+                        .findFieldByNumber(response.getResultCase().getNumber()));
+    }
 
-            @Override
-            public void failed(CallFailed failure) {
-                end.complete(failure.code() + " " + failure.reason() + " " + failure.verdict());
-            }
-        });
-        return end.get();
+    private Object called(String text) throws Exception {
+        PipelineRequest request = TextFormat.parse(text, PipelineRequest.class);
+        var calls = StrictServiceGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE);
+        try {
+            return switch (request.getOperationCase()) {
+                case GET -> calls.get(request.getGet());
+                case PUT -> calls.put(request.getPut());
+                case DELETE -> calls.delete(request.getDelete());
+                case INCREMENT -> calls.increment(request.getIncrement());
+                case BATCH -> calls.batch(request.getBatch());
+                case OPERATION_NOT_SET -> throw new IllegalArgumentException(text);
+            };
+        } catch (StatusRuntimeException e) {
+            com.google.rpc.Status status = Objects.requireNonNull(StatusProto.fromThrowable(e));
+            return textOf(status.getCode(), status.getDetailsList());
+        }
+    }
+
+    private static String textOf(int code, List<Any> details) throws Exception {
+        StringBuilder text = new StringBuilder(Status.fromCodeValue(code).getCode() + " ");
+        for (Any detail : details) {
+            text.append(detail.is(WriteOutcome.class) ? detail.unpack(WriteOutcome.class) : detail);
+        }
+        return text.toString();
     }
 }

@@ -54,9 +54,8 @@ public interface Route extends AutoCloseable {
     /** What an operation does to the cluster. */
     static Kind kindOf(PipelineRequest.OperationCase operation) {
         return switch (operation) {
-            case GET, READ, STRICT_GET -> Kind.READ;
-            case PUT, DELETE, UPDATE, STRICT_PUT, STRICT_DELETE, STRICT_INCREMENT, STRICT_BATCH, OPERATION_NOT_SET ->
-                Kind.WRITE;
+            case GET, READ -> Kind.READ;
+            case PUT, DELETE, UPDATE, OPERATION_NOT_SET -> Kind.WRITE;
         };
     }
 }

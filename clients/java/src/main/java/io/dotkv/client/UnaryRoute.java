@@ -9,7 +9,6 @@ import static io.dotkv.proto.replication.v1.ReplicationServiceGrpc.getUpdateMeth
 import io.dotkv.client.CallFailed.Kind;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
-import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -40,36 +39,6 @@ final class UnaryRoute implements Route {
             case DELETE -> make(call, getDeleteMethod(), operation.getDelete(), PipelineResponse.Builder::setDelete);
             case UPDATE -> make(call, getUpdateMethod(), operation.getUpdate(), PipelineResponse.Builder::setUpdate);
             case READ -> make(call, getReadMethod(), operation.getRead(), PipelineResponse.Builder::setRead);
-            case STRICT_GET ->
-                make(
-                        call,
-                        StrictServiceGrpc.getGetMethod(),
-                        operation.getStrictGet(),
-                        PipelineResponse.Builder::setStrictGet);
-            case STRICT_PUT ->
-                make(
-                        call,
-                        StrictServiceGrpc.getPutMethod(),
-                        operation.getStrictPut(),
-                        PipelineResponse.Builder::setStrictPut);
-            case STRICT_DELETE ->
-                make(
-                        call,
-                        StrictServiceGrpc.getDeleteMethod(),
-                        operation.getStrictDelete(),
-                        PipelineResponse.Builder::setStrictDelete);
-            case STRICT_INCREMENT ->
-                make(
-                        call,
-                        StrictServiceGrpc.getIncrementMethod(),
-                        operation.getStrictIncrement(),
-                        PipelineResponse.Builder::setStrictIncrement);
-            case STRICT_BATCH ->
-                make(
-                        call,
-                        StrictServiceGrpc.getBatchMethod(),
-                        operation.getStrictBatch(),
-                        PipelineResponse.Builder::setStrictBatch);
             case OPERATION_NOT_SET -> throw new IllegalArgumentException("an operation without an operation");
         }
     }

@@ -8,6 +8,7 @@ import io.dotkv.replication.backup.grpc.BackupGrpcService;
 import io.dotkv.replication.feed.grpc.FeedGrpcService;
 import io.dotkv.replication.grpc.CoordinatorHeader;
 import io.dotkv.replication.grpc.LayoutHeader;
+import io.dotkv.replication.grpc.Pipelines;
 import io.dotkv.replication.grpc.ReplicationGrpcService;
 import io.dotkv.replication.grpc.ReplicationGrpcSettings;
 import io.dotkv.replication.grpc.Rpcs;
@@ -44,16 +45,15 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         metrics.observeUnsentStreams(streams::heldBytes);
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
+        Pipelines pipelines = new Pipelines(rpcs, answers, ports.loops()::current);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
-        StrictGrpcService strict = new StrictGrpcService(rpcs);
         return List.of(
                 LayerService.of(
-                        new ReplicationGrpcService(
-                                rpcs, strict, new RequestIds(ports.random()), answers, ports.loops()::current),
+                        new ReplicationGrpcService(pipelines, new RequestIds(ports.random())),
                         self,
                         new LayoutHeader(local::layoutVersion),
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
-                LayerService.of(strict, self),
+                LayerService.of(new StrictGrpcService(pipelines), self),
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),
                 LayerService.of(new FeedGrpcService(rpcs), self, unread));

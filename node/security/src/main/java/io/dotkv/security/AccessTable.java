@@ -71,7 +71,7 @@ final class AccessTable {
                 ReplicationServiceGrpc.getDeleteManyMethod(),
                 ReplicationServiceGrpc.getUpdateMethod(),
                 ReplicationServiceGrpc.getExpireMethod());
-        allow(USER, ReplicationServiceGrpc.getPipelineMethod());
+        allow(USER, ReplicationServiceGrpc.getPipelineMethod(), StrictServiceGrpc.getPipelineMethod());
         allow(
                 OPERATE,
                 ReplicationServiceGrpc.getScrubMethod(),

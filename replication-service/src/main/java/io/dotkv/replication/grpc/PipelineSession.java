@@ -1,12 +1,10 @@
 package io.dotkv.replication.grpc;
 
+import com.google.protobuf.MessageLite;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.trace.TraceContext;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.PipelineResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
@@ -24,7 +22,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,16 +36,14 @@ import org.jspecify.annotations.Nullable;
  * <p>When its session ends, it takes no more operations, and answers those under way first. So its status holds for
  * exactly the operations without an answer.
  */
-final class PipelineSession implements StreamObserver<PipelineRequest> {
+final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<Q> {
 
-    private static final String RPC = ReplicationServiceGrpc.SERVICE_NAME + "/Pipeline";
-
-    private final ReplicationGrpcService service;
+    private final PipelineProtocol<Q, R> protocol;
     private final Rpcs rpcs;
     private final RequestContext context;
-    private final ServerCallStreamObserver<PipelineResponse> out;
+    private final ServerCallStreamObserver<R> out;
     private final ByteBudget room;
-    private final Queue<PipelineResponse> answers = new ConcurrentLinkedQueue<>();
+    private final Queue<R> answers = new ConcurrentLinkedQueue<>();
     private final Set<Slot> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final SerialTask writer;
@@ -60,21 +55,16 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private volatile boolean halfClosed;
     private volatile boolean over;
 
-    PipelineSession(
-            ReplicationGrpcService service,
-            Rpcs rpcs,
-            RequestContext context,
-            ByteBudget room,
-            StreamObserver<PipelineResponse> out) {
-        this.service = service;
-        this.rpcs = rpcs;
+    PipelineSession(Pipelines shared, PipelineProtocol<Q, R> protocol, RequestContext context, StreamObserver<R> out) {
+        this.protocol = protocol;
+        this.rpcs = shared.rpcs();
         this.context = context;
-        this.room = room;
-        this.writer = new SerialTask(service.loop(), this::write);
-        this.out = (ServerCallStreamObserver<PipelineResponse>) out;
+        this.room = shared.room();
+        this.writer = new SerialTask(shared.loop().get(), this::write);
+        this.out = (ServerCallStreamObserver<R>) out;
     }
 
-    PipelineSession begin() {
+    PipelineSession<Q, R> begin() {
         out.disableAutoRequest();
         out.setOnReadyHandler(writer::wake);
         out.setOnCancelHandler(this::abandon);
@@ -85,83 +75,32 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     }
 
     @Override
-    public void onNext(PipelineRequest request) {
+    public void onNext(Q request) {
         // Counted first, so that the stream does not end between the look at the denial and the answer.
         inFlight.incrementAndGet();
         if (denial != null) {
             leaveUnanswered();
             return;
         }
-        long deadlineNanos = rpcs.clock().monotonicNanos() + timeoutNanos(request) - PossibleAge.nanos();
-        Slot slot = new Slot(request.getId());
-        RequestContext part = context.part(nameOf(request), traceOf(request));
-        switch (request.getOperationCase()) {
-            case PUT ->
-                slot.serve(part, service.put(request.getPut(), deadlineNanos), PipelineResponse.Builder::setPut);
-            case GET ->
-                slot.serve(part, service.get(request.getGet(), deadlineNanos), PipelineResponse.Builder::setGet);
-            case DELETE ->
-                slot.serve(
-                        part, service.delete(request.getDelete(), deadlineNanos), PipelineResponse.Builder::setDelete);
-            case UPDATE ->
-                slot.serve(
-                        part, service.update(request.getUpdate(), deadlineNanos), PipelineResponse.Builder::setUpdate);
-            case READ ->
-                slot.serve(part, service.read(request.getRead(), deadlineNanos), PipelineResponse.Builder::setRead);
-            case STRICT_GET ->
-                slot.serve(
-                        part,
-                        service.strict().get(request.getStrictGet(), deadlineNanos),
-                        PipelineResponse.Builder::setStrictGet);
-            case STRICT_PUT ->
-                slot.serve(
-                        part,
-                        service.strict().put(request.getStrictPut(), deadlineNanos),
-                        PipelineResponse.Builder::setStrictPut);
-            case STRICT_DELETE ->
-                slot.serve(
-                        part,
-                        service.strict().delete(request.getStrictDelete(), deadlineNanos),
-                        PipelineResponse.Builder::setStrictDelete);
-            case STRICT_INCREMENT ->
-                slot.serve(
-                        part,
-                        service.strict().increment(request.getStrictIncrement(), deadlineNanos),
-                        PipelineResponse.Builder::setStrictIncrement);
-            case STRICT_BATCH ->
-                slot.serve(
-                        part,
-                        service.strict().batch(request.getStrictBatch(), deadlineNanos),
-                        PipelineResponse.Builder::setStrictBatch);
-            case OPERATION_NOT_SET ->
-                slot.failed(Status.newBuilder()
-                        .setCode(Code.INVALID_ARGUMENT_VALUE)
-                        .setMessage("Operation " + Long.toUnsignedString(request.getId())
-                                + " was refused and nothing was done: it names no operation that this node knows.")
-                        .build());
+        PipelineProtocol.Envelope envelope = protocol.envelopeOf(request);
+        long deadlineNanos = rpcs.clock().monotonicNanos() + timeoutNanos(envelope) - PossibleAge.nanos();
+        Slot slot = new Slot(envelope.id());
+        PipelineProtocol.Part<?, R> part = protocol.decode(request, deadlineNanos);
+        if (part != null) {
+            slot.serve(part, traceOf(envelope));
+        } else {
+            slot.failed(Status.newBuilder()
+                    .setCode(Code.INVALID_ARGUMENT_VALUE)
+                    .setMessage("Operation " + Long.toUnsignedString(envelope.id())
+                            + " was refused and nothing was done: it names no operation that this node knows.")
+                    .build());
         }
     }
 
-    private static String nameOf(PipelineRequest request) {
-        return switch (request.getOperationCase()) {
-            case PUT -> RPC + "/Put";
-            case GET -> RPC + "/Get";
-            case DELETE -> RPC + "/Delete";
-            case UPDATE -> RPC + "/Update";
-            case READ -> RPC + "/Read";
-            case STRICT_GET -> RPC + "/StrictGet";
-            case STRICT_PUT -> RPC + "/StrictPut";
-            case STRICT_DELETE -> RPC + "/StrictDelete";
-            case STRICT_INCREMENT -> RPC + "/StrictIncrement";
-            case STRICT_BATCH -> RPC + "/StrictBatch";
-            case OPERATION_NOT_SET -> RPC;
-        };
-    }
-
     /** A longer field would be ignored, and is not held until then. */
-    private static TraceContext traceOf(PipelineRequest request) {
-        String parent = request.getTraceparent();
-        String state = request.getTracestate();
+    private static TraceContext traceOf(PipelineProtocol.Envelope request) {
+        String parent = request.traceparent();
+        String state = request.tracestate();
         return parent.isEmpty() || parent.length() > TraceContext.MAX_CHARS
                 ? TraceContext.NONE
                 : new TraceContext(parent, state.length() > TraceContext.MAX_CHARS ? "" : state);
@@ -178,8 +117,8 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
         writer.wake();
     }
 
-    private long timeoutNanos(PipelineRequest request) {
-        long millis = Integer.toUnsignedLong(request.getTimeoutMillis());
+    private long timeoutNanos(PipelineProtocol.Envelope request) {
+        long millis = Integer.toUnsignedLong(request.timeoutMillis());
         return millis == 0
                 ? rpcs.settings().defaultDeadlineNanos()
                 : Math.min(
@@ -203,7 +142,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             // The transport has sent what it was handed before, all but a little.
             room.release(handedBytes);
             handedBytes = 0;
-            PipelineResponse next = answers.poll();
+            R next = answers.poll();
             if (next == null) {
                 break;
             }
@@ -237,7 +176,7 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
     private void forget() {
         room.release(handedBytes);
         handedBytes = 0;
-        for (PipelineResponse unsent = answers.poll(); unsent != null; unsent = answers.poll()) {
+        for (R unsent = answers.poll(); unsent != null; unsent = answers.poll()) {
             room.release(unsent.getSerializedSize());
         }
     }
@@ -278,20 +217,19 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
             return this == other;
         }
 
-        <T> void serve(
-                RequestContext part,
-                Decoded<?, T> request,
-                BiFunction<PipelineResponse.Builder, T, PipelineResponse.Builder> arm) {
+        <T> void serve(PipelineProtocol.Part<T, R> part, TraceContext trace) {
             running.add(this);
             operation = rpcs.serve(
-                    part, request, response -> done(arm.apply(PipelineResponse.newBuilder(), response)), this::failed);
+                    context.part(part.name(), trace),
+                    part.decoded(),
+                    answer -> done(part.response().apply(answer)),
+                    this::failed);
             if (over) {
                 cancel(operation);
             }
         }
 
-        private void done(PipelineResponse.Builder response) {
-            PipelineResponse whole = response.setId(id).build();
+        private void done(R whole) {
             if (room.tryTakeAnswer(whole.getSerializedSize())) {
                 answer(whole);
             } else {
@@ -308,16 +246,13 @@ final class PipelineSession implements StreamObserver<PipelineRequest> {
                 leaveUnanswered();
                 return;
             }
-            PipelineResponse failure = PipelineResponse.newBuilder()
-                    .setId(id)
-                    .setFailure(StatusTable.asPart(status))
-                    .build();
+            R failure = protocol.failure(id, status);
             room.add(failure.getSerializedSize());
             answer(failure);
         }
 
         /** Queues an answer that has room. */
-        private void answer(PipelineResponse response) {
+        private void answer(R response) {
             running.remove(this);
             answers.add(response);
             writer.wake();

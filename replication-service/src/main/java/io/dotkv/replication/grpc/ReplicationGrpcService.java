@@ -1,6 +1,5 @@
 package io.dotkv.replication.grpc;
 
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.ConvergeResponse;
 import io.dotkv.proto.replication.v1.DeleteRequest;
@@ -13,8 +12,6 @@ import io.dotkv.proto.replication.v1.GetPullsRequest;
 import io.dotkv.proto.replication.v1.GetPullsResponse;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.proto.replication.v1.PullNowRequest;
 import io.dotkv.proto.replication.v1.PullNowResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
@@ -37,11 +34,7 @@ import io.dotkv.replication.grpc.codec.ExplainCodec;
 import io.dotkv.replication.grpc.codec.ReplicationAnswerCodec;
 import io.dotkv.replication.grpc.codec.ReplicationRequestCodec;
 import io.grpc.BindableService;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCalls;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Offers plain keys, data types and the care of replicas over gRPC. Calls, batches and pipelines share the codecs. */
@@ -49,23 +42,14 @@ public final class ReplicationGrpcService implements BindableService {
 
     private final Rpcs rpcs;
     private final ReplicationRequestCodec codec;
-    private final StrictDecoder strict;
-    private final ByteBudget room;
-    private final Supplier<Executor> loop;
+    private final Pipelines pipelines;
 
-    /**
-     * @param requestIds makes ids for writes whose client gave none
-     * @param room for the answers that the clients of pipelines have not read
-     * @param loop gives the event loop of the calling thread
-     */
-    public ReplicationGrpcService(
-            Rpcs rpcs, StrictDecoder strict, Supplier<String> requestIds, ByteBudget room, Supplier<Executor> loop) {
-        this.loop = loop;
-        this.rpcs = rpcs;
+    /** @param requestIds makes ids for writes whose client gave none */
+    public ReplicationGrpcService(Pipelines pipelines, Supplier<String> requestIds) {
+        this.pipelines = pipelines;
+        this.rpcs = pipelines.rpcs();
         this.codec = new ReplicationRequestCodec(
                 rpcs.settings().maxValueBytes(), rpcs.settings().isSloppy(), requestIds, rpcs.clock()::wallMillis);
-        this.strict = strict;
-        this.room = room;
     }
 
     @Override
@@ -83,22 +67,13 @@ public final class ReplicationGrpcService implements BindableService {
                 .addMethod(ReplicationServiceGrpc.getPutManyMethod(), rpcs.unary(batches::putMany))
                 .addMethod(ReplicationServiceGrpc.getDeleteManyMethod(), rpcs.unary(batches::deleteMany))
                 .addMethod(ReplicationServiceGrpc.getCombineSetsMethod(), rpcs.unary(batches::combineSets))
-                .addMethod(ReplicationServiceGrpc.getPipelineMethod(), this::pipeline)
+                .addMethod(ReplicationServiceGrpc.getPipelineMethod(), pipelines.handler(new PlainPipeline(this)))
                 .addMethod(ReplicationServiceGrpc.getExplainMethod(), rpcs.unary(this::explain))
                 .addMethod(ReplicationServiceGrpc.getScrubMethod(), rpcs.streaming(ScrubSession::decode))
                 .addMethod(ReplicationServiceGrpc.getConvergeMethod(), rpcs.unary(this::converge))
                 .addMethod(ReplicationServiceGrpc.getPullNowMethod(), rpcs.unary(this::pullNow))
                 .addMethod(ReplicationServiceGrpc.getGetPullsMethod(), rpcs.unary(this::getPulls))
                 .build();
-    }
-
-    /** The event loop of the calling thread. */
-    Executor loop() {
-        return loop.get();
-    }
-
-    StrictDecoder strict() {
-        return strict;
     }
 
     Decoded<AppliedWrite, PutResponse> put(PutRequest request, long deadlineNanos) {
@@ -154,12 +129,5 @@ public final class ReplicationGrpcService implements BindableService {
         return Decoded.read(
                 new AdminOperation.GetPulls(),
                 peers -> ConvergenceCodec.encode(peers, rpcs.clock().monotonicNanos()));
-    }
-
-    private ServerCall.Listener<PipelineRequest> pipeline(
-            ServerCall<PipelineRequest, PipelineResponse> call, Metadata headers) {
-        return ServerCalls.<PipelineRequest, PipelineResponse>asyncBidiStreamingCall(
-                        out -> new PipelineSession(this, rpcs, rpcs.contextOf(call, headers), room, out).begin())
-                .startCall(call, headers);
     }
 }

@@ -9,7 +9,6 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.batch.BatchingApi;
 import io.dotkv.replication.grpc.stream.StreamBudget;
-import io.dotkv.replication.strict.grpc.StrictGrpcService;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -42,8 +41,7 @@ public final class Served implements AutoCloseable {
         Supplier<String> requestIds = () -> "made-" + ids.incrementAndGet();
         try {
             server = InProcessServerBuilder.forName(name)
-                    .addService(new ReplicationGrpcService(
-                            rpcs, new StrictGrpcService(rpcs), requestIds, room, () -> Runnable::run))
+                    .addService(new ReplicationGrpcService(new Pipelines(rpcs, room, () -> Runnable::run), requestIds))
                     .build()
                     .start();
         } catch (IOException e) {

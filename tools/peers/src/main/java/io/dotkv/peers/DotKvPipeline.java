@@ -9,17 +9,20 @@ import io.netty.util.collection.LongObjectHashMap;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** DotKV by one stream of ReplicationService.Pipeline, which is opened again after it has ended. */
+/**
+ * DotKV by one stream of a pipeline, which is opened again after it has ended. Both kinds have the same fields for
+ * puts.
+ */
 final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target {
     private static final MethodDescriptor<byte[], byte[]> PIPELINE =
             GrpcConnection.method(MethodType.BIDI_STREAMING, DotKvMessages.REPLICATION + "Pipeline");
+    private static final MethodDescriptor<byte[], byte[]> STRICT_PIPELINE =
+            GrpcConnection.method(MethodType.BIDI_STREAMING, "dotkv.strict.v1.StrictService/Pipeline");
     private static final int ID = 1;
     private static final int REQUEST_PUT = 3;
     private static final int REQUEST_GET = 4;
-    private static final int REQUEST_STRICT_PUT = 11;
     private static final int RESPONSE_PUT = 2;
     private static final int RESPONSE_GET = 3;
-    private static final int RESPONSE_STRICT_PUT = 9;
 
     private final DotKvMessages messages = new DotKvMessages();
     private final ProtoWriter request = new ProtoWriter();
@@ -39,14 +42,14 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
         waiting.put(++lastId, operation);
         request.clear().number(ID, lastId);
         if (isStrict) {
-            request.message(REQUEST_STRICT_PUT, messages.strictPut(operation));
+            request.message(REQUEST_PUT, messages.strictPut(operation));
         } else if (operation.isGet()) {
             request.message(REQUEST_GET, messages.get(operation));
         } else {
             request.message(REQUEST_PUT, messages.put(operation));
         }
         if (stream == null) {
-            stream = connection.start(PIPELINE, this);
+            stream = connection.start(isStrict ? STRICT_PIPELINE : PIPELINE, this);
         }
         stream.sendMessage(request.toBytes());
     }
@@ -58,7 +61,7 @@ final class DotKvPipeline extends ClientCall.Listener<byte[]> implements Target 
         Operation operation = waiting.remove(result.number());
         result.next();
         switch (result.field()) {
-            case RESPONSE_PUT, RESPONSE_STRICT_PUT -> operation.stored();
+            case RESPONSE_PUT -> operation.stored();
             case RESPONSE_GET -> operation.found(DotKvMessages.valueBytes(result.message()));
             default -> operation.failed(new String(message, StandardCharsets.US_ASCII));
         }

@@ -21,8 +21,8 @@ import io.dotkv.proto.strict.v1.ScanResponse;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.grpc.Decoded;
+import io.dotkv.replication.grpc.Pipelines;
 import io.dotkv.replication.grpc.Rpcs;
-import io.dotkv.replication.grpc.StrictDecoder;
 import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -30,7 +30,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 
 /** Offers strict keys and sequences over gRPC. */
-public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDecoder {
+public record StrictGrpcService(Pipelines pipelines) implements BindableService {
 
     private static final int MAX_NUMBERS = 1_000_000;
     private static final int DEFAULT_GROUPS = 256;
@@ -38,6 +38,7 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
 
     @Override
     public ServerServiceDefinition bindService() {
+        Rpcs rpcs = pipelines.rpcs();
         return ServerServiceDefinition.builder(StrictServiceGrpc.getServiceDescriptor())
                 .addMethod(StrictServiceGrpc.getGetMethod(), rpcs.unary(this::get))
                 .addMethod(StrictServiceGrpc.getPutMethod(), rpcs.unary(this::put))
@@ -47,11 +48,11 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
                 .addMethod(StrictServiceGrpc.getBatchMethod(), rpcs.unary(this::batch))
                 .addMethod(StrictServiceGrpc.getNextMethod(), rpcs.unary(this::next))
                 .addMethod(StrictServiceGrpc.getScanMethod(), rpcs.unary(this::scan))
+                .addMethod(StrictServiceGrpc.getPipelineMethod(), pipelines.handler(new StrictPipeline(this)))
                 .build();
     }
 
-    @Override
-    public Decoded<?, GetResponse> get(GetRequest request, long deadlineNanos) {
+    Decoded<?, GetResponse> get(GetRequest request, long deadlineNanos) {
         RequestCheck check = new RequestCheck("The strict read");
         return Decoded.read(
                 check.passed(new StrictOperation.Get(check.name("key", request.getKey()), deadlineNanos)),
@@ -61,8 +62,7 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
     }
 
     /** Only a request with a condition is shown the value, so that one without needs no role to read. */
-    @Override
-    public Decoded<?, PutResponse> put(PutRequest request, long deadlineNanos) {
+    Decoded<?, PutResponse> put(PutRequest request, long deadlineNanos) {
         return Decoded.write(
                 codec().add(request).operation(request.hasOnlyIf(), request.getRequestId(), deadlineNanos), verdict -> {
                     PutResponse.Builder response = PutResponse.newBuilder()
@@ -73,8 +73,7 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
                 });
     }
 
-    @Override
-    public Decoded<?, DeleteResponse> delete(DeleteRequest request, long deadlineNanos) {
+    Decoded<?, DeleteResponse> delete(DeleteRequest request, long deadlineNanos) {
         return Decoded.write(
                 codec().add(request).operation(request.hasOnlyIf(), request.getRequestId(), deadlineNanos), verdict -> {
                     DeleteResponse.Builder response = DeleteResponse.newBuilder()
@@ -85,8 +84,7 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
                 });
     }
 
-    @Override
-    public Decoded<?, IncrementResponse> increment(IncrementRequest request, long deadlineNanos) {
+    Decoded<?, IncrementResponse> increment(IncrementRequest request, long deadlineNanos) {
         return Decoded.write(codec().add(request).operation(true, request.getRequestId(), deadlineNanos), verdict -> {
             IncrementResponse.Builder response = IncrementResponse.newBuilder()
                     .setResult(TransactionCodec.result(verdict))
@@ -107,8 +105,7 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
         });
     }
 
-    @Override
-    public Decoded<?, BatchResponse> batch(BatchRequest request, long deadlineNanos) {
+    Decoded<?, BatchResponse> batch(BatchRequest request, long deadlineNanos) {
         return Decoded.write(
                 codec().add(request).operation(true, request.getRequestId(), deadlineNanos),
                 verdict -> BatchResponse.newBuilder()
@@ -156,6 +153,6 @@ public record StrictGrpcService(Rpcs rpcs) implements BindableService, StrictDec
     }
 
     private TransactionCodec codec() {
-        return new TransactionCodec(Math.min(rpcs.settings().maxValueBytes(), Group.MAX_BYTES));
+        return new TransactionCodec(Math.min(pipelines.rpcs().settings().maxValueBytes(), Group.MAX_BYTES));
     }
 }
