@@ -143,7 +143,9 @@ class ReplicaTest {
                 ann.actor(),
                 HybridTime.ZERO,
                 Key.of("cart"),
-                new Mutation.Replace<>(Optional.of(Bytes.utf8("pears")), Optional.empty()),
+                new Mutation.Replace<>(
+                        Optional.of(Bytes.utf8("pears")),
+                        Optional.of(ann.row("cart").context())),
                 null);
         assertThat(ann.values("cart")).containsExactly("apples");
         Engine.Batch batch = new Engine.Batch();
@@ -155,6 +157,25 @@ class ReplicaTest {
         ann.replica.written();
         assertThat(ann.values("cart")).containsExactly("pears");
         assertThat(ann.row("cart").context().contains(own)).isTrue();
+    }
+
+    @Test
+    void aRowThatIsOverwrittenUnreadIsAskedForAgainUntilItsBatchIsShown() throws DamagedRowException {
+        ann.put("cart", "apples");
+        ann.replica.replace(
+                ann.actor(),
+                HybridTime.ZERO,
+                Key.of("cart"),
+                new Mutation.Replace<>(Optional.of(Bytes.utf8("pears")), Optional.empty()),
+                null);
+        Engine.Batch batch = new Engine.Batch();
+        assertThat(ann.replica.flush(batch)).isTrue();
+        assertThat(ann.values("cart")).containsExactly("apples");
+
+        ann.engine.write(batch, true);
+        assertThat(ann.replica.read(Key.of("cart"), true)).isNull();
+        ann.replica.written();
+        assertThat(ann.values("cart")).containsExactly("pears");
     }
 
     @Test

@@ -26,6 +26,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     private static final long MIN_BLOCK_CACHE = 8L << 20;
     private static final long MAX_MEMTABLES = 256L << 20;
     private static final long MAX_NETWORK = 1L << 30;
+    private static final long MAX_HEAP_BESIDE_DATA = 1L << 30;
     private static final long MAX_MEMTABLES_BESIDE_DATA = 64L << 20;
     private static final long MIN_DATA = 64L << 20;
     private static final long BASE_HEAP = 152L << 20;
@@ -79,7 +80,8 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
 
     /**
      * Divides a limit for an engine that keeps its data in memory, off the heap. {@link #blockCache} is then for the
-     * data. A heap that leaves little for it is refused: whoever made it so large meant it for the data.
+     * data. Only the heap that requests need is counted and shared out: whoever made the heap larger meant that for the
+     * data.
      *
      * @throws IllegalArgumentException as {@link #of}, which explains the parameters
      */
@@ -90,17 +92,13 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         long memtables = Math.min(limit / 64, MAX_MEMTABLES_BESIDE_DATA);
         long network = Math.min(limit / 8, MAX_NETWORK);
         long left = limit - limit / 16 - MACHINE - memtables - network;
-        if (left - leastHeap(maxValueBytes) < MIN_DATA) {
+        long usualHeap = Math.min(limit * 3 / 16, MAX_HEAP_BESIDE_DATA);
+        long counted = Math.min(heap, Math.max(leastHeap(maxValueBytes), Math.min(usualHeap, left - heap)));
+        if (left - counted < MIN_DATA) {
             throw new IllegalArgumentException("a node of " + (limit >> 20) + " MiB has no room for data: give it "
                     + "--memory-mib " + leastMib(maxValueBytes) + " or more");
         }
-        if (left - heap < Math.max(MIN_DATA, heap / 4)) {
-            throw new IllegalArgumentException(
-                    "a heap of " + (heap >> 20) + " MiB leaves too little for the data, which "
-                            + "is off the heap: remove -Xmx from DOTKV_JAVA_OPTS, and give the node --memory-mib "
-                            + (limit >> 20));
-        }
-        return new MemoryPlan(limit, heap, left - heap, memtables, network);
+        return new MemoryPlan(limit, counted, left - counted, memtables, network);
     }
 
     private static long leastHeap(int maxValueBytes) {

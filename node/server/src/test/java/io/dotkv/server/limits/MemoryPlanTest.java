@@ -73,14 +73,13 @@ final class MemoryPlanTest {
     }
 
     @Test
-    void dataInMemoryAndTheWholeHeapFitIntoTheLimit() {
+    void dataInMemoryGetsNearlyAsMuchAsTheLargestHeapThatFitsBesideTheOtherParts() {
         for (long mib = 1024; mib < 100_000; mib += mib / 7) {
-            for (long heap : new long[] {192, mib * 3 / 8, mib / 2}) {
+            long largest = mib - 112 - 8 - Math.min(mib / 12, 256) - Math.min(mib / 8, 1024);
+            for (long heap : new long[] {192, mib * 3 / 8, largest}) {
                 MemoryPlan plan = MemoryPlan.ofDataInMemory(Optional.of(mib * MIB), 0, 0, heap * MIB, VALUE);
-                if (heap <= mib * 3 / 8) {
-                    assertThat(plan.blockCache()).as("%s", plan).isGreaterThan((heap - 176) * MIB * 9 / 10);
-                }
-                assertThat(heap * MIB + plan.blockCache() + plan.memtables() + plan.network())
+                assertThat(plan.blockCache()).as("%s", plan).isGreaterThan((heap - 176) * MIB * 9 / 10);
+                assertThat(plan.heap() + plan.blockCache() + plan.memtables() + plan.network())
                         .isLessThan(plan.limit() - 112 * MIB);
             }
         }
@@ -95,8 +94,6 @@ final class MemoryPlanTest {
                 .isGreaterThan(3072 * MIB);
         assertThatThrownBy(() -> MemoryPlan.ofDataInMemory(Optional.of(600 * MIB), 0, 0, 600 * MIB, 16 << 20))
                 .hasMessageContaining("no room for data: give it --memory-mib 1430");
-        assertThatThrownBy(() -> MemoryPlan.ofDataInMemory(Optional.empty(), 1024 * MIB, 4096 * MIB, 3072 * MIB, VALUE))
-                .hasMessageContainingAll("heap of 3072 MiB", "remove -Xmx", "--memory-mib 4096");
     }
 
     private static MemoryPlan of(long limitMib, long heapMib, int maxValueBytes) {
