@@ -35,7 +35,8 @@ SOURCES := $(shell find $(MODULES:%=%/src/main)) pom.xml $(MODULES:%=%/pom.xml)
 
 .PHONY: build
 build: jdk ## build the distribution into node-launcher/target/dotkv, and nothing else
-	@rm -rf $(HOME_OF_PROGRAM)
+	@# Maven keeps a list of providers whose source has moved to another module.
+	@rm -rf $(HOME_OF_PROGRAM) $(MODULES:%=%/target/classes/META-INF/services)
 	@echo "building DotKV"
 	@set -o pipefail; $(MVN) $(PARALLEL) package -pl node-launcher -am -Dmaven.test.skip $(PROFILE) \
 	  | { grep --line-buffered -E '^\[INFO\] Building .*\[[0-9]+/[0-9]+\]$$|^\[ERROR|^[[:alpha:]]' || true; } \
