@@ -276,7 +276,11 @@ public final class SimulatedNode {
         if (!ending.endpoint().isAlive()) {
             return;
         }
-        ending.close();
-        end("has stopped");
+        try {
+            ending.close();
+            end("has stopped");
+        } catch (EngineException e) {
+            end("has stopped, and could not close its storage: " + e.getMessage());
+        }
     }
 }
