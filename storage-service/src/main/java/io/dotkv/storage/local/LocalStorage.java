@@ -100,10 +100,10 @@ public final class LocalStorage implements Storage {
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener =
-                new ReplicaOpener(engine, settings.replicas(), environment.random(), identities.isAccepted(), loss);
+                new ReplicaOpener(engineHealth.watched(), settings.replicas(), environment.random(), identities.isAccepted(), loss);
         this.assigned = new AssignedReplicas(
                 identities,
-                new StartupCheck(engine, identities, settings, environment, engineHealth),
+                new StartupCheck(engineHealth.watched(), identities, settings, environment, engineHealth),
                 opener,
                 shards,
                 loss);
