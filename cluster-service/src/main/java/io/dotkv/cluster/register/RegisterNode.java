@@ -14,6 +14,7 @@ import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.membership.MemberTable;
 import io.dotkv.cluster.membership.Now;
@@ -188,10 +189,10 @@ public final class RegisterNode {
         }
         Departure departure = Departure.of(
                 register.agreement(), node, how, force ? Optional.empty() : Optional.of(proposals.proposers()));
-        if (how == DepartedMember.How.LEFT && departure.change().isEmpty() && isNewLife(node)) {
+        if (how == DepartedMember.How.LEFT && isNewLife(node)) {
             throw Departure.refused(
                     StateChange.Refusal.NOT_A_MEMBER,
-                    node + " has not joined yet; the member of this name that has departed had another data folder");
+                    node + " has not joined yet; the member of this name had another data folder");
         }
         return departure;
     }
@@ -199,7 +200,10 @@ public final class RegisterNode {
     private boolean isNewLife(NodeId node) {
         List<DepartedMember> gone =
                 register.state().map(ClusterState::departures).orElse(List.of());
+        Optional<String> joined =
+                register.state().flatMap(state -> state.member(node)).map(RegisteredMember::instance);
         return table.get(node)
+                .filter(own -> !joined.equals(Optional.of(own.instance())))
                 .filter(own -> gone.stream().noneMatch(each -> each.instance().equals(own.instance())))
                 .isPresent();
     }

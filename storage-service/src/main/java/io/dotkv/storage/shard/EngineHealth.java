@@ -1,9 +1,9 @@
 package io.dotkv.storage.shard;
 
-import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.ForwardingEngine;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,21 +40,21 @@ public final class EngineHealth {
     }
 
     /** The engine, for those who write beside the shards. A write that fails there is a failure of the engine too. */
-public Engine watched() {
-return new ForwardingEngine(engine) {
-@Override
-public void write(Batch batch, boolean sync) {
-try {
-super.write(batch, sync);
-} catch (EngineException e) {
-fail(e);
-throw e;
-}
-}
-};
-}
+    public Engine watched() {
+        return new ForwardingEngine(engine) {
+            @Override
+            public void write(Batch batch, boolean sync) {
+                try {
+                    super.write(batch, sync);
+                } catch (EngineException e) {
+                    fail(e);
+                    throw e;
+                }
+            }
+        };
+    }
 
-/** Why the engine is out of use, or null while it works. */
+    /** Why the engine is out of use, or null while it works. */
     public @Nullable String failure() {
         return failure.get();
     }
