@@ -99,11 +99,11 @@ public final class LocalStorage implements Storage {
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
         this.loss = new PossibleLoss(engine);
-        ReplicaOpener opener = new ReplicaOpener(
-                engineHealth.watched(), settings.replicas(), environment.random(), identities.isAccepted(), loss);
+        ReplicaOpener opener =
+                new ReplicaOpener(engine, settings.replicas(), environment.random(), identities.isAccepted(), loss);
         this.assigned = new AssignedReplicas(
                 identities,
-                new StartupCheck(engineHealth.watched(), identities, settings, environment, engineHealth),
+                new StartupCheck(engine, identities, settings, environment, engineHealth),
                 opener,
                 shards,
                 loss);

@@ -3,7 +3,6 @@ package io.dotkv.storage.shard;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.ForwardingEngine;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,28 +38,17 @@ public final class EngineHealth {
         this.fatal = fatal;
     }
 
-    /** The engine, for those who write beside the shards. A write that fails there is a failure of the engine too. */
-    public Engine watched() {
-        return new ForwardingEngine(engine) {
-            @Override
-            public void write(Batch batch, boolean sync) {
-                try {
-                    super.write(batch, sync);
-                } catch (EngineException e) {
-                    fail(e);
-                    throw e;
-                }
-            }
-        };
-    }
-
     /** Why the engine is out of use, or null while it works. */
     public @Nullable String failure() {
         return failure.get();
     }
 
-    /** Looks whether the engine is stalled. */
+    /** Looks whether the engine is stalled, or has failed beside the shards. */
     public void look(long nowNanos) {
+        if (engine.hasFailed()) {
+            // The engine refuses the sync with the cause.
+            var _ = sync();
+        }
         boolean stalled = engine.isStalled();
         if (!stalled || stalledSinceNanos == NOT_STALLED) {
             stalledSinceNanos = stalled ? nowNanos : NOT_STALLED;

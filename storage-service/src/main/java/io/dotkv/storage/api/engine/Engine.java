@@ -79,6 +79,11 @@ public interface Engine extends View, AutoCloseable {
         return Room.UNLIMITED;
     }
 
+    /** Whether a write or its own work has failed, so that it takes no write until it is opened again. */
+    default boolean hasFailed() {
+        return false;
+    }
+
     /** Bytes on disk; 0 for memory. */
     long diskBytes();
 

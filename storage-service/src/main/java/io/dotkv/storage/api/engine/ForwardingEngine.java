@@ -82,6 +82,11 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public boolean hasFailed() {
+        return engine.hasFailed();
+    }
+
+    @Override
     public long diskBytes() {
         return engine.diskBytes();
     }

@@ -240,6 +240,11 @@ public final class JournaledEngine extends ForwardingEngine {
     }
 
     @Override
+    public boolean hasFailed() {
+        return !checkpoints.isSound();
+    }
+
+    @Override
     public long diskBytes() {
         return behind.diskBytes() + lanes.stream().mapToLong(Lane::diskBytes).sum();
     }
