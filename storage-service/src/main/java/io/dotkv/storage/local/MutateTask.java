@@ -77,17 +77,18 @@ final class MutateTask implements Task {
             WriteId name = WriteId.of(request.requestId(), request.key());
             List<Dot> known;
             try {
-                known = replica.repeatable(name, request.key());
+                known = replica.localWrites().repeatable(name, request.key());
             } catch (DamagedDataException e) {
                 // Nothing is staged yet, so another replica can take the write.
                 return refused(state.damaged(e));
             }
             if (known.isEmpty()
                     && request.mutation() instanceof Mutation.Replace<DotSet> put
-                    && !replica.meets(request.key(), put, shard.clock().wallMillis())) {
+                    && !replica.localWrites()
+                            .meets(request.key(), put, shard.clock().wallMillis())) {
                 return refused(state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold"));
             }
-            stamped = known.isEmpty() ? mutate(name) : replica.repeat(known, request.key());
+            stamped = known.isEmpty() ? mutate(name) : replica.localWrites().repeat(known, request.key());
             durableFirst = !known.isEmpty() || mustNotRepeat();
             return replica;
         } catch (DamagedRowException e) {
@@ -106,10 +107,16 @@ final class MutateTask implements Task {
     private StampedWrite mutate(@Nullable WriteId name) throws DamagedRowException, ImpossibleChangeException {
         return switch (request.mutation()) {
             case Mutation.Replace<DotSet> replace ->
-                replica.replace(actor, shard.nextTime(), request.key(), replace, name);
+                replica.localWrites().replace(actor, shard.nextTime(), request.key(), replace, name);
             case Mutation.Typed<DotSet> typed ->
-                replica.update(
-                        actor, shard.nextTime(), shard.clock().wallMillis(), request.key(), typed.update(), name);
+                replica.localWrites()
+                        .update(
+                                actor,
+                                shard.nextTime(),
+                                shard.clock().wallMillis(),
+                                request.key(),
+                                typed.update(),
+                                name);
         };
     }
 
@@ -135,7 +142,7 @@ final class MutateTask implements Task {
             return state.refuse(Refusal.Reason.EXPIRED, "the caller cancelled the write before it started");
         }
         if (request.context().isPresent()
-                && replica.isFromNowhere(request.context().get(), actor)) {
+                && replica.localWrites().isFromNowhere(request.context().get(), actor)) {
             return state.refuse(
                     Refusal.Reason.CONTEXT_FROM_NOWHERE,
                     "the context names events that node " + state.assignment().node()
@@ -144,8 +151,11 @@ final class MutateTask implements Task {
         }
         // Without a context it replaces what is there, and cannot add to it.
         if (request.payload().isPresent() && request.context().isPresent()) {
-            String tooMuch = replica.tooMuchAfterPut(
-                    request.key(), request.context().get(), request.payload().get());
+            String tooMuch = replica.localWrites()
+                    .tooMuchAfterPut(
+                            request.key(),
+                            request.context().get(),
+                            request.payload().get());
             if (tooMuch != null) {
                 replica.siblings().refuse();
                 return state.refuse(Refusal.Reason.TOO_MANY_SIBLINGS, tooMuch);

@@ -129,7 +129,7 @@ final class ReleasedReplicas {
         Engine.Batch batch = new Engine.Batch();
         for (Replica replica : ready) {
             if (own != null) {
-                issued.merge(replica.partition(), replica.lastIssued(own), Math::max);
+                issued.merge(replica.partition(), replica.localWrites().lastIssued(own), Math::max);
             }
             new PartitionStore(replica.partition()).clear(batch);
         }

@@ -69,7 +69,7 @@ final class ReplicaOpener {
                 held.add(replica);
             } else if (!released.contains(partition.partition())) {
                 Replica opened = open(partition, assignment, losesVote, batch);
-                opened.continuesAfter(released.issuedIn(partition.partition()));
+                opened.localWrites().continuesAfter(released.issuedIn(partition.partition()));
                 held.add(opened);
             }
         }

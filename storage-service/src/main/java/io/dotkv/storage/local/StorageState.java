@@ -41,7 +41,7 @@ public final class StorageState {
     record Found(StorageState state, Replica replica, Shard shard) implements Lookup {
         /** Whether a change names events of this very process that it never issued. */
         boolean isFromNowhere(DotSet context) {
-            return state.actor != null && replica.isFromNowhere(context, state.actor);
+            return state.actor != null && replica.localWrites().isFromNowhere(context, state.actor);
         }
     }
 

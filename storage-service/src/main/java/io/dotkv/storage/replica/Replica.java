@@ -1,29 +1,14 @@
 package io.dotkv.storage.replica;
 
 import com.google.common.math.IntMath;
-import io.dotkv.kernel.Actor;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
-import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
-import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.kernel.types.Addition;
-import io.dotkv.kernel.types.Draft;
-import io.dotkv.kernel.types.ImpossibleChangeException;
-import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.Confirmation;
-import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PartitionClock;
-import io.dotkv.storage.api.StampedWrite;
-import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.expiry.ExpirySweep;
@@ -40,13 +25,10 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RenewingPeers;
 import io.dotkv.storage.replica.store.RetiredActors;
-import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.SiblingCount;
 import io.dotkv.storage.replica.write.Staging;
 import io.dotkv.storage.strict.GroupProposer;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -74,11 +56,11 @@ public final class Replica {
     private final CatchUp catchUp;
     private final RetiredActors retired;
     private final RowWriter rows;
+    private final LocalWrites localWrites;
     private final ReplicatedWrites replicatedWrites;
     private final ReplicaMaintenance maintenance;
     private final ReplicaSettings settings;
     private final Life life;
-    private final HistoryWriter history;
     private final ExpirySweep expiry;
     private final RenewingPeers renewing;
     private final GroupProposer proposer;
@@ -114,7 +96,7 @@ public final class Replica {
         ActorRetirement retirement = new ActorRetirement(partition, rows, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine);
-        this.history = new HistoryWriter(partition, rows, settings.history());
+        HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
         this.expiry = new ExpirySweep(rows, history, engine, store.keys());
         this.proposer = new GroupProposer(rows);
         HistorySweep excess =
@@ -122,6 +104,7 @@ public final class Replica {
         this.renewing = new RenewingPeers(engine, store.keys());
         this.maintenance = new ReplicaMaintenance(
                 rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), new PeerProgress(renewing));
+        this.localWrites = new LocalWrites(rows, history, maintenance.peers(), settings.keyLimits());
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -294,118 +277,9 @@ public final class Replica {
         return life.placement().known();
     }
 
-    /** This process has issued events up to this one before, when it held the partition. Before any other use. */
-    public void continuesAfter(long counter) {
-        rows.continuesAfter(counter);
-    }
-
-    /** The counter of the last event that an actor of this process has issued here. */
-    public long lastIssued(Actor own) {
-        return rows.lastIssued(own);
-    }
-
-    /** Whether a client's context names events of this actor that it never issued. */
-    public boolean isFromNowhere(DotSet context, Actor own) {
-        return context.highest(own) > rows.lastIssued(own)
-                || context.floorOf(own.node()) > own.boot()
-                || context.latestBoot(own.node()) > own.boot();
-    }
-
-    /**
-     * Assigns the actor's next dot to a put, or a delete without payload, and stages it.
-     */
-    public StampedWrite replace(
-            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
-            throws DamagedRowException {
-        boolean isPlain = write.payload().isPresent() && write.context().isEmpty() && !history.keeps(key);
-        RowSummary old = isPlain ? rows.plainPuts().summary(key) : null;
-        if (old == null) {
-            return replaceByJoin(own, time, key, write, name);
-        }
-        Leaf value = new Leaf(rows.next(own), Bytes.EMPTY, time, write.payload().get(), write.expiresMillis());
-        return rows.plainPuts().coordinate(key, value, old, name);
-    }
-
-    /** The same for any row. */
-    StampedWrite replaceByJoin(
-            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
-            throws DamagedRowException {
-        Row before = rows.row(key);
-        Dot dot = history.next(own, key);
-        Bytes payload = write.payload().orElse(null);
-        Optional<DotSet> context = write.context();
-        Delta delta = context.isPresent()
-                ? MultiValueRegister.replaceCovered(key, dot, time, payload, new VersionVector(context.get()))
-                : MultiValueRegister.replaceSeen(key, dot, time, payload, before.fill(rows.clock()));
-        StampedWrite made = join(delta.expiringAt(write.expiresMillis()), before, time, name);
-        if (name != null) {
-            rows.writes().replaced(name, own, delta.context());
-        }
-        return made;
-    }
-
-    /**
-     * Assigns the actor's next dots to an update, one for each step, and stages it.
-     *
-     * @throws ImpossibleChangeException when the content of the key does not allow it; nothing is staged then
-     */
-    public StampedWrite update(
-            Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
-            throws DamagedRowException, ImpossibleChangeException {
-        Row before = rows.row(key);
-        Update understood = maintenance.peers().allJoinRenewals() ? update : update.renewingByCopy();
-        Draft draft = understood.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
-        // Concurrent writes can have made a row of a backup larger than the limits.
-        if (!update.isRestore()) {
-            settings.keyLimits().check(before.leaves(), draft.leaves());
-        }
-        StampedWrite made = join(draft.delta(maintenance.peers().everywhere(rows.clock())), before, time, name);
-        if (name != null) {
-            // What is gone here may have been replaced by a try that this one has replaced.
-            rows.writes().replaced(name, own, rows.clock());
-            rows.writes().took(name, Addition.of(update));
-        }
-        return made;
-    }
-
-    private StampedWrite join(Delta write, Row before, HybridTime time, @Nullable WriteId name) {
-        Delta delta = history.record(write, before, time.millis(), false);
-        if (name != null) {
-            rows.writeIds().begin(delta.events(), name);
-        }
-        Row after = rows.join(delta, before);
-        rows.writeIds().end();
-        return StampedWrite.of(delta, before.liveAt(time.millis()), after);
-    }
-
-    /** Whether the values of a key are what a put expects. */
-    public boolean meets(Key key, Mutation.Replace<DotSet> put, long wallMillis) throws DamagedRowException {
-        return !put.dependsOnState()
-                || put.expected()
-                        .isMetBy(rows.row(key).liveAt(wallMillis), put.context().orElse(DotSet.EMPTY));
-    }
-
-    /** Why the key would hold too much after a put with this context; null when it would not. */
-    public @Nullable String tooMuchAfterPut(Key key, DotSet context, Bytes payload) throws DamagedRowException {
-        return settings.keyLimits().refusalOfPut(rows.row(key).leaves(), context, payload);
-    }
-
-    /** The events that an earlier try of a write got, all applied here; none when no such try is known. */
-    public List<Dot> known(@Nullable WriteId name) {
-        return name == null ? List.of() : rows.writes().known(name, rows.clock());
-    }
-
-    /** The same, unless the record of that try is not here: a retry is then a try of its own. */
-    public List<Dot> repeatable(@Nullable WriteId name, Key key) {
-        List<Dot> known = known(name);
-        return known.isEmpty() || history.awaits(key, known.getFirst()) ? List.of() : known;
-    }
-
-    /** The events of an earlier try for the same key, as the whole row that their effect is part of. */
-    public StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
-        Row filled = rows.row(key).fill(rows.clock());
-        DotSet context = filled.context().union(DotSet.of(dots));
-        return new StampedWrite(history.repeat(new Delta(key, filled.leaves(), context, dots)), 0, true);
+    /** What clients ask this replica to write. */
+    public LocalWrites localWrites() {
+        return localWrites;
     }
 
     /** What other replicas send. */

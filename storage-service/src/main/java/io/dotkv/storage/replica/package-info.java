@@ -3,9 +3,9 @@
  * no files; an engine is passed in. The types in reading order:
  *
  * <ol>
- * <li>{@link io.dotkv.storage.replica.ReplicaStart} opens a {@link io.dotkv.storage.replica.Replica}, which gives dots
- *   to the writes of own clients, flushes what is staged into a batch, and is read.
- *   {@link io.dotkv.storage.replica.ReplicatedWrites} stages what other replicas send, and
+ * <li>{@link io.dotkv.storage.replica.ReplicaStart} opens a {@link io.dotkv.storage.replica.Replica}, which flushes
+ *   what is staged into a batch, and is read. {@link io.dotkv.storage.replica.LocalWrites} gives dots to the writes of
+ *   own clients, {@link io.dotkv.storage.replica.ReplicatedWrites} stages what other replicas send, and
  *   {@link io.dotkv.storage.replica.ReplicaMaintenance} what is done now and then: {@code ActorRetirement} follows the
  *   agreement about retired actors, {@code DuplicateWrites} settles retried writes. All of them change rows and clock
  *   through {@code RowWriter}.

@@ -42,12 +42,13 @@ class ReleasedReplicasTest {
     private final Replica replica = opened();
 
     ReleasedReplicasTest() throws Exception {
-        replica.replace(
-                OWN,
-                HybridTime.ofMillis(1),
-                KEY,
-                new Mutation.Replace<>(Optional.of(Bytes.utf8("v")), Optional.empty()),
-                null);
+        replica.localWrites()
+                .replace(
+                        OWN,
+                        HybridTime.ofMillis(1),
+                        KEY,
+                        new Mutation.Replace<>(Optional.of(Bytes.utf8("v")), Optional.empty()),
+                        null);
         Engine.Batch batch = new Engine.Batch();
         replica.flush(batch);
         engine.write(batch, true);

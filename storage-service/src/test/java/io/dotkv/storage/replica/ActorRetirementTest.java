@@ -94,7 +94,8 @@ class ActorRetirementTest {
         bob.pull(ann);
         open(bob, former(bob));
         assertThat(bob.asking().promises()).hasSize(1);
-        assertThat(bob.replica.known(WriteId.of("request 1", CART))).isEqualTo(put.events());
+        assertThat(bob.replica.localWrites().known(WriteId.of("request 1", CART)))
+                .isEqualTo(put.events());
     }
 
     @Test

@@ -96,7 +96,7 @@ class DuplicateWritesTest {
     void aRetryAfterARestartFindsTheEventsOfTheFirstTry() {
         Delta first = put(ann, "v");
         ann.restart();
-        assertThat(ann.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ann.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -105,7 +105,7 @@ class DuplicateWritesTest {
         ben.pull(ann);
         cyd.pull(ben);
         cyd.restart();
-        assertThat(cyd.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(cyd.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -114,18 +114,19 @@ class DuplicateWritesTest {
         Delta more = ann.update(KEY, new Step(COUNTER, new TypeChange.Increase(1)), WriteId.of("request 2", KEY))
                 .delta();
         ben.pull(ann);
-        assertThat(ben.replica.known(WriteId.of("request 2", KEY))).isEqualTo(more.events());
-        assertThat(ben.replica.known(NAME)).containsExactly(new Dot(ann.actor(), 1));
+        assertThat(ben.replica.localWrites().known(WriteId.of("request 2", KEY)))
+                .isEqualTo(more.events());
+        assertThat(ben.replica.localWrites().known(NAME)).containsExactly(new Dot(ann.actor(), 1));
     }
 
     @Test
     void aNameThatCameWithoutItsEventsIsAskedFor() {
         Delta first = put(ann, "v");
         repair(ann, ben);
-        assertThat(ben.replica.known(NAME)).isEmpty();
+        assertThat(ben.replica.localWrites().known(NAME)).isEmpty();
         assertThat(ben.asking().unnamed()).isEqualTo(DotSet.of(first.events()));
         ben.pull(ann);
-        assertThat(ben.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
         assertThat(ben.asking().unnamed().isEmpty()).isTrue();
     }
 
@@ -135,11 +136,11 @@ class DuplicateWritesTest {
         repair(ann, ben);
         ben.pull(ann);
         cyd.pull(ben);
-        assertThat(cyd.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(cyd.replica.localWrites().known(NAME)).isEqualTo(first.events());
         ben.restart();
         cyd.restartEmpty();
         cyd.pull(ben);
-        assertThat(cyd.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(cyd.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -149,7 +150,7 @@ class DuplicateWritesTest {
         ben.restart();
         assertThat(ben.asking().unnamed()).isEqualTo(DotSet.of(first.events()));
         ben.pull(ann);
-        assertThat(ben.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
         ben.restart();
         assertThat(ben.asking().unnamed().isEmpty()).isTrue();
     }
@@ -164,7 +165,7 @@ class DuplicateWritesTest {
         dan.checkpoint();
         ben.pull(dan);
         ben.restart();
-        assertThat(ben.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -180,7 +181,7 @@ class DuplicateWritesTest {
         assertThat(((PullMessage.Rows) answer.getFirst()).deltas()).isEmpty();
         assertThat(((PullMessage.End) answer.getLast()).full()).isFalse();
         answer.forEach(cyd::absorb);
-        assertThat(cyd.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(cyd.replica.localWrites().known(NAME)).isEqualTo(first.events());
         assertThat(cyd.asking().unnamed().isEmpty()).isTrue();
     }
 
@@ -191,7 +192,7 @@ class DuplicateWritesTest {
         dan.checkpoint();
         ben.batching(1 << 20).pull(dan);
         assertThat(ben.clock()).isEqualTo(dan.clock());
-        assertThat(ben.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -202,9 +203,9 @@ class DuplicateWritesTest {
         dan.checkpoint();
         List<PullMessage> answer = dan.answer(ben.asking());
         answer.subList(0, answer.size() - 1).forEach(ben::absorb);
-        assertThat(ben.replica.known(NAME)).isEmpty();
+        assertThat(ben.replica.localWrites().known(NAME)).isEmpty();
         ben.pull(dan);
-        assertThat(ben.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -227,9 +228,9 @@ class DuplicateWritesTest {
         Delta first = put(ann, "v");
         repair(ann, cyd);
         ben.pull(cyd);
-        assertThat(ben.replica.known(NAME)).isEmpty();
+        assertThat(ben.replica.localWrites().known(NAME)).isEmpty();
         ben.pull(ann);
-        assertThat(ben.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ben.replica.localWrites().known(NAME)).isEqualTo(first.events());
     }
 
     @Test
@@ -239,15 +240,15 @@ class DuplicateWritesTest {
         Delta first = put(ann, "v");
         ann.replica.maintenance().forgetOldWrites(WriteIdTable.GENERATION_MINUTES * minute);
         ann.write();
-        assertThat(ann.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ann.replica.localWrites().known(NAME)).isEqualTo(first.events());
         ann.restart();
         ann.replica.maintenance().forgetOldWrites(0);
         ann.replica.maintenance().forgetOldWrites((WriteIdTable.GENERATION_MINUTES - 1) * minute);
         ann.write();
-        assertThat(ann.replica.known(NAME)).isEqualTo(first.events());
+        assertThat(ann.replica.localWrites().known(NAME)).isEqualTo(first.events());
         ann.replica.maintenance().forgetOldWrites(WriteIdTable.GENERATION_MINUTES * minute);
         ann.write();
-        assertThat(ann.replica.known(NAME)).isEmpty();
+        assertThat(ann.replica.localWrites().known(NAME)).isEmpty();
     }
 
     @Test

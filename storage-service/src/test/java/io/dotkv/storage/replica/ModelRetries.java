@@ -52,13 +52,13 @@ final class ModelRetries {
     void writeOrRetry(Host host, Sender sender) {
         boolean isRetry = !writes.isEmpty() && random.nextInt(3) > 0;
         Write write = isRetry ? writes.get(writes.size() - 1 - random.nextInt(Math.min(4, writes.size()))) : next();
-        List<Dot> known = host.peer.replica.known(write.name());
+        List<Dot> known = host.peer.replica.localWrites().known(write.name());
         if (known.isEmpty()) {
             Delta delta = write.key.equals(COUNT) ? add(host, write) : put(host, write);
             host.applied(delta.events());
             sender.send(host, delta, write.name());
         } else {
-            Delta again = Peer.damageFree(() -> host.peer.replica.repeat(known, write.key))
+            Delta again = Peer.damageFree(() -> host.peer.replica.localWrites().repeat(known, write.key))
                     .delta();
             host.applied(known);
             host.write();

@@ -172,12 +172,13 @@ public final class Peer {
     }
 
     StampedWrite mutate(Key key, @Nullable Bytes payload, Optional<DotSet> context, @Nullable WriteId name) {
-        StampedWrite stamped = damageFree(() -> replica.replace(
-                actor(),
-                HybridTime.ofMillis(++millis),
-                key,
-                new Mutation.Replace<>(Optional.ofNullable(payload), context),
-                name));
+        StampedWrite stamped = damageFree(() -> replica.localWrites()
+                .replace(
+                        actor(),
+                        HybridTime.ofMillis(++millis),
+                        key,
+                        new Mutation.Replace<>(Optional.ofNullable(payload), context),
+                        name));
         commit();
         return stamped;
     }
@@ -189,8 +190,8 @@ public final class Peer {
     StampedWrite update(Key key, Step step, @Nullable WriteId name) {
         StampedWrite stamped = damageFree(() -> {
             try {
-                return replica.update(
-                        actor(), HybridTime.ofMillis(++millis), millis, key, new Update(List.of(step)), name);
+                return replica.localWrites()
+                        .update(actor(), HybridTime.ofMillis(++millis), millis, key, new Update(List.of(step)), name);
             } catch (ImpossibleChangeException e) {
                 throw new AssertionError(e);
             }
@@ -388,7 +389,7 @@ public final class Peer {
 
     /** The leaves of a key as the next change will find them, written or not. */
     List<Leaf> present(Key key) {
-        return damageFree(() -> replica.repeat(List.of(new Dot(actor(), 1)), key))
+        return damageFree(() -> replica.localWrites().repeat(List.of(new Dot(actor(), 1)), key))
                 .delta()
                 .leaves();
     }

@@ -155,9 +155,11 @@ class PlainPutsTest {
             Mutation.Replace<DotSet> write = write(quick, key);
             HybridTime time = HybridTime.ofMillis(millis);
             savedReads -= general.model().reads() - quick.model().reads();
-            StampedWrite made = damageFree(() -> quick.replica.replace(quick.actor(), time, key, write, name));
+            StampedWrite made =
+                    damageFree(() -> quick.replica.localWrites().replace(quick.actor(), time, key, write, name));
             assertThat(made)
-                    .isEqualTo(damageFree(() -> general.replica.replaceByJoin(quick.actor(), time, key, write, name)));
+                    .isEqualTo(damageFree(
+                            () -> general.replica.localWrites().replaceByJoin(quick.actor(), time, key, write, name)));
             savedReads += general.model().reads() - quick.model().reads();
             others.stream().filter(_ -> random.nextInt(4) > 0).forEach(other -> other.takes(made.delta(), name));
         }
@@ -167,7 +169,9 @@ class PlainPutsTest {
             Update update = random.nextInt(3) == 0 ? new Update(List.of(INCREMENT)) : Update.renewal(millis + 5_000);
             assertBothAnswer(twin -> {
                 try {
-                    return twin.replica.update(twin.actor(), HybridTime.ofMillis(millis), millis, key, update, null);
+                    return twin.replica
+                            .localWrites()
+                            .update(twin.actor(), HybridTime.ofMillis(millis), millis, key, update, null);
                 } catch (DamagedRowException | ImpossibleChangeException e) {
                     return e.toString();
                 }
@@ -179,8 +183,9 @@ class PlainPutsTest {
             Key key = key();
             WriteId name = name(key);
             Mutation.Replace<DotSet> write = write(writer, key);
-            Delta delta = damageFree(
-                            () -> writer.replica.replace(writer.actor(), HybridTime.ofMillis(millis), key, write, name))
+            Delta delta = damageFree(() -> writer.replica
+                            .localWrites()
+                            .replace(writer.actor(), HybridTime.ofMillis(millis), key, write, name))
                     .delta();
             others.forEach(other -> other.takes(delta, name));
             sent.add(new Sent(delta, name));

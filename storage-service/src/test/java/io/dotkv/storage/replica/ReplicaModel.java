@@ -210,7 +210,7 @@ final class ReplicaModel {
                 : Optional.of(clients.get(random.nextInt(clients.size())));
         Key key = seen.map(Seen::key).orElseGet(this::anyKey);
         Optional<DotSet> context = seen.map(Seen::context);
-        if (context.isPresent() && peer.replica.isFromNowhere(context.get(), peer.actor())) {
+        if (context.isPresent() && peer.replica.localWrites().isFromNowhere(context.get(), peer.actor())) {
             return;
         }
         boolean deletes = random.nextInt(3) == 0;

@@ -116,11 +116,13 @@ class ReplicaTest {
     void aContextThatNamesMoreOfThisNodeThanItIssuedComesFromNowhere() {
         ann.put("cart", "apples");
         Actor own = ann.actor();
-        assertThat(ann.replica.isFromNowhere(DotSet.upTo(own, 1), own)).isFalse();
-        assertThat(ann.replica.isFromNowhere(DotSet.upTo(own, 2), own)).isTrue();
-        assertThat(ann.replica.isFromNowhere(DotSet.upTo(new Actor(1, 2), 1), own))
+        assertThat(ann.replica.localWrites().isFromNowhere(DotSet.upTo(own, 1), own))
+                .isFalse();
+        assertThat(ann.replica.localWrites().isFromNowhere(DotSet.upTo(own, 2), own))
                 .isTrue();
-        assertThat(ann.replica.isFromNowhere(DotSet.upTo(new Actor(2, 9), 9), own))
+        assertThat(ann.replica.localWrites().isFromNowhere(DotSet.upTo(new Actor(1, 2), 1), own))
+                .isTrue();
+        assertThat(ann.replica.localWrites().isFromNowhere(DotSet.upTo(new Actor(2, 9), 9), own))
                 .isFalse();
     }
 
@@ -128,7 +130,7 @@ class ReplicaTest {
     void aRepeatedRequestGivesTheRowThatItsEffectIsPartOf() {
         Delta put = ann.put("cart", "apples");
         ann.put("cart", "pears");
-        StampedWrite again = Peer.damageFree(() -> ann.replica.repeat(put.events(), put.key()));
+        StampedWrite again = Peer.damageFree(() -> ann.replica.localWrites().repeat(put.events(), put.key()));
         assertThat(again.repeated()).isTrue();
         ben.apply(again.delta());
         assertThat(ben.values("cart")).containsExactly("pears");
@@ -139,14 +141,16 @@ class ReplicaTest {
     void readersSeeABatchOnlyWhenItIsWritten() throws DamagedRowException {
         ann.put("cart", "apples");
         Dot own = new Dot(ann.actor(), 2);
-        ann.replica.replace(
-                ann.actor(),
-                HybridTime.ZERO,
-                Key.of("cart"),
-                new Mutation.Replace<>(
-                        Optional.of(Bytes.utf8("pears")),
-                        Optional.of(ann.row("cart").context())),
-                null);
+        ann.replica
+                .localWrites()
+                .replace(
+                        ann.actor(),
+                        HybridTime.ZERO,
+                        Key.of("cart"),
+                        new Mutation.Replace<>(
+                                Optional.of(Bytes.utf8("pears")),
+                                Optional.of(ann.row("cart").context())),
+                        null);
         assertThat(ann.values("cart")).containsExactly("apples");
         Engine.Batch batch = new Engine.Batch();
         assertThat(ann.replica.flush(batch)).isTrue();
@@ -162,12 +166,14 @@ class ReplicaTest {
     @Test
     void aRowThatIsOverwrittenUnreadIsAskedForAgainUntilItsBatchIsShown() throws DamagedRowException {
         ann.put("cart", "apples");
-        ann.replica.replace(
-                ann.actor(),
-                HybridTime.ZERO,
-                Key.of("cart"),
-                new Mutation.Replace<>(Optional.of(Bytes.utf8("pears")), Optional.empty()),
-                null);
+        ann.replica
+                .localWrites()
+                .replace(
+                        ann.actor(),
+                        HybridTime.ZERO,
+                        Key.of("cart"),
+                        new Mutation.Replace<>(Optional.of(Bytes.utf8("pears")), Optional.empty()),
+                        null);
         Engine.Batch batch = new Engine.Batch();
         assertThat(ann.replica.flush(batch)).isTrue();
         assertThat(ann.values("cart")).containsExactly("apples");

@@ -283,10 +283,10 @@ class ScenarioTest {
     @Test
     void aForgedContextNeitherRefusesNorHidesLaterWritesOfOthers() {
         ann.put(CART, "apples");
-        assertThat(ann.replica.isFromNowhere(DotSet.upTo(ann.actor(), 9), ann.actor()))
+        assertThat(ann.replica.localWrites().isFromNowhere(DotSet.upTo(ann.actor(), 9), ann.actor()))
                 .isTrue();
         // What names others' future cannot be told here: the token's signature keeps it out.
-        assertThat(ann.replica.isFromNowhere(DotSet.upTo(ben.actor(), 9), ann.actor()))
+        assertThat(ann.replica.localWrites().isFromNowhere(DotSet.upTo(ben.actor(), 9), ann.actor()))
                 .isFalse();
         heal("apples");
     }
@@ -323,7 +323,7 @@ class ScenarioTest {
     void aDeltaThatIsSentAgainByAnotherCoordinatorIsTheSameEvent() {
         Delta put = ann.put(CART, "apples");
         ben.apply(put);
-        Delta again = Peer.damageFree(() -> ben.replica.repeat(put.events(), put.key()))
+        Delta again = Peer.damageFree(() -> ben.replica.localWrites().repeat(put.events(), put.key()))
                 .delta();
         cyd.apply(again);
         everywhere(put);

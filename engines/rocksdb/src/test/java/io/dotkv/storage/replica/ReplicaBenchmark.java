@@ -138,8 +138,13 @@ final class ReplicaBenchmark {
     private void put(Replica replica, Key key, Actor actor) {
         try {
             if (actor.node() == 1) {
-                replica.replace(
-                        actor, time(), key, new Mutation.Replace<>(Optional.of(value()), Optional.empty()), null);
+                replica.localWrites()
+                        .replace(
+                                actor,
+                                time(),
+                                key,
+                                new Mutation.Replace<>(Optional.of(value()), Optional.empty()),
+                                null);
                 return;
             }
             DotSet clock = replica.reading().clock();

@@ -86,12 +86,13 @@ class ReplicaReadersTest {
     }
 
     private static void put(Replica replica, long counter) throws DamagedRowException {
-        replica.replace(
-                WRITER,
-                HybridTime.ZERO,
-                key(counter),
-                new Mutation.Replace<>(Optional.of(Bytes.utf8("v" + counter)), Optional.empty()),
-                null);
+        replica.localWrites()
+                .replace(
+                        WRITER,
+                        HybridTime.ZERO,
+                        key(counter),
+                        new Mutation.Replace<>(Optional.of(Bytes.utf8("v" + counter)), Optional.empty()),
+                        null);
     }
 
     private static void overwrite(Replica replica, long counter) throws DamagedRowException {

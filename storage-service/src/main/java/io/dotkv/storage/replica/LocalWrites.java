@@ -1,0 +1,161 @@
+package io.dotkv.storage.replica;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.MultiValueRegister;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.VersionVector;
+import io.dotkv.kernel.types.Addition;
+import io.dotkv.kernel.types.Draft;
+import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.kernel.types.Update;
+import io.dotkv.storage.api.KeyLimits;
+import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.StampedWrite;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.feed.HistoryWriter;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.write.RowSummary;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the writes that begin at this replica: gives them their dots, stages them, and recognises their retries.
+ *
+ * <p>One thread, the shard's.
+ */
+public final class LocalWrites {
+    private final RowWriter rows;
+    private final HistoryWriter history;
+    private final PeerProgress peers;
+    private final KeyLimits limits;
+
+    LocalWrites(RowWriter rows, HistoryWriter history, PeerProgress peers, KeyLimits limits) {
+        this.rows = rows;
+        this.history = history;
+        this.peers = peers;
+        this.limits = limits;
+    }
+
+    /** This process has issued events up to this one before, when it held the partition. Before any other use. */
+    public void continuesAfter(long counter) {
+        rows.continuesAfter(counter);
+    }
+
+    /** The counter of the last event that an actor of this process has issued here. */
+    public long lastIssued(Actor own) {
+        return rows.lastIssued(own);
+    }
+
+    /** Whether a client's context names events of this actor that it never issued. */
+    public boolean isFromNowhere(DotSet context, Actor own) {
+        return context.highest(own) > rows.lastIssued(own)
+                || context.floorOf(own.node()) > own.boot()
+                || context.latestBoot(own.node()) > own.boot();
+    }
+
+    /**
+     * Assigns the actor's next dot to a put, or a delete without payload, and stages it.
+     */
+    public StampedWrite replace(
+            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
+            throws DamagedRowException {
+        boolean isPlain = write.payload().isPresent() && write.context().isEmpty() && !history.keeps(key);
+        RowSummary old = isPlain ? rows.plainPuts().summary(key) : null;
+        if (old == null) {
+            return replaceByJoin(own, time, key, write, name);
+        }
+        Leaf value = new Leaf(rows.next(own), Bytes.EMPTY, time, write.payload().get(), write.expiresMillis());
+        return rows.plainPuts().coordinate(key, value, old, name);
+    }
+
+    /** The same for any row. */
+    StampedWrite replaceByJoin(
+            Actor own, HybridTime time, Key key, Mutation.Replace<DotSet> write, @Nullable WriteId name)
+            throws DamagedRowException {
+        Row before = rows.row(key);
+        Dot dot = history.next(own, key);
+        Bytes payload = write.payload().orElse(null);
+        Optional<DotSet> context = write.context();
+        Delta delta = context.isPresent()
+                ? MultiValueRegister.replaceCovered(key, dot, time, payload, new VersionVector(context.get()))
+                : MultiValueRegister.replaceSeen(key, dot, time, payload, before.fill(rows.clock()));
+        StampedWrite made = join(delta.expiringAt(write.expiresMillis()), before, time, name);
+        if (name != null) {
+            rows.writes().replaced(name, own, delta.context());
+        }
+        return made;
+    }
+
+    /**
+     * Assigns the actor's next dots to an update, one for each step, and stages it.
+     *
+     * @throws ImpossibleChangeException when the content of the key does not allow it; nothing is staged then
+     */
+    public StampedWrite update(
+            Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
+            throws DamagedRowException, ImpossibleChangeException {
+        Row before = rows.row(key);
+        Update understood = peers.allJoinRenewals() ? update : update.renewingByCopy();
+        Draft draft = understood.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
+        // Concurrent writes can have made a row of a backup larger than the limits.
+        if (!update.isRestore()) {
+            limits.check(before.leaves(), draft.leaves());
+        }
+        StampedWrite made = join(draft.delta(peers.everywhere(rows.clock())), before, time, name);
+        if (name != null) {
+            // What is gone here may have been replaced by a try that this one has replaced.
+            rows.writes().replaced(name, own, rows.clock());
+            rows.writes().took(name, Addition.of(update));
+        }
+        return made;
+    }
+
+    private StampedWrite join(Delta write, Row before, HybridTime time, @Nullable WriteId name) {
+        Delta delta = history.record(write, before, time.millis(), false);
+        if (name != null) {
+            rows.writeIds().begin(delta.events(), name);
+        }
+        Row after = rows.join(delta, before);
+        rows.writeIds().end();
+        return StampedWrite.of(delta, before.liveAt(time.millis()), after);
+    }
+
+    /** Whether the values of a key are what a put expects. */
+    public boolean meets(Key key, Mutation.Replace<DotSet> put, long wallMillis) throws DamagedRowException {
+        return !put.dependsOnState()
+                || put.expected()
+                        .isMetBy(rows.row(key).liveAt(wallMillis), put.context().orElse(DotSet.EMPTY));
+    }
+
+    /** Why the key would hold too much after a put with this context; null when it would not. */
+    public @Nullable String tooMuchAfterPut(Key key, DotSet context, Bytes payload) throws DamagedRowException {
+        return limits.refusalOfPut(rows.row(key).leaves(), context, payload);
+    }
+
+    /** The events that an earlier try of a write got, all applied here; none when no such try is known. */
+    public List<Dot> known(@Nullable WriteId name) {
+        return name == null ? List.of() : rows.writes().known(name, rows.clock());
+    }
+
+    /** The same, unless the record of that try is not here: a retry is then a try of its own. */
+    public List<Dot> repeatable(@Nullable WriteId name, Key key) {
+        List<Dot> known = known(name);
+        return known.isEmpty() || history.awaits(key, known.getFirst()) ? List.of() : known;
+    }
+
+    /** The events of an earlier try for the same key, as the whole row that their effect is part of. */
+    public StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
+        Row filled = rows.row(key).fill(rows.clock());
+        DotSet context = filled.context().union(DotSet.of(dots));
+        return new StampedWrite(history.repeat(new Delta(key, filled.leaves(), context, dots)), 0, true);
+    }
+}
