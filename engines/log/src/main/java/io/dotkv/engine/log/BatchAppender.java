@@ -26,9 +26,9 @@ final class BatchAppender implements Engine.Changes {
     /** The deleted ranges, joined so that none overlap. */
     private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
 
+    private final Engine.Batch indexed = new Engine.Batch();
     private byte @Nullable [] lastKey;
-    private long[] offsets = new long[16];
-    private int puts;
+
     private long deletedBytes;
 
     BatchAppender(SegmentWriter writer, SegmentList segments, Engine index, LiveBytes live) {
@@ -44,10 +44,7 @@ final class BatchAppender implements Engine.Changes {
         supersede(key);
         Location location = append(value == DAMAGED ? RecordKind.DAMAGED : RecordKind.PUT, key, value);
         live.add(writer.segment, key, location.length());
-        if (puts == offsets.length) {
-            offsets = Arrays.copyOf(offsets, 2 * puts);
-        }
-        offsets[puts++] = location.offset();
+        indexed.put(key, location.encode());
     }
 
     /** A key that the index lacks needs no tombstone: if the log has a value of it, it has a newer tombstone too. */
@@ -57,6 +54,7 @@ final class BatchAppender implements Engine.Changes {
         if (bytes > 0) {
             deletedBytes += bytes;
             append(RecordKind.DELETE, key, SegmentRecord.NOTHING);
+            indexed.delete(key);
         }
     }
 
@@ -74,6 +72,7 @@ final class BatchAppender implements Engine.Changes {
         if (deletedBytes > before) {
             append(RecordKind.DELETE_RANGE, from, to);
             join(from, to);
+            indexed.deleteRange(from, to);
         }
     }
 
@@ -97,12 +96,12 @@ final class BatchAppender implements Engine.Changes {
             throw new IllegalArgumentException("the keys of a sorted batch do not ascend");
         }
         lastKey = key;
-        byte[] indexed = rangeOf(key) != null ? null : index.get(key);
-        return indexed == null ? 0 : forget(key, indexed);
+        byte[] place = rangeOf(key) != null ? null : index.get(key);
+        return place == null ? 0 : forget(key, place);
     }
 
-    private int forget(byte[] key, byte[] indexed) {
-        Location location = segments.locate(indexed);
+    private int forget(byte[] key, byte[] place) {
+        Location location = segments.locate(place);
         live.add(segments.of(location), key, -location.length());
         return location.length();
     }
@@ -120,26 +119,8 @@ final class BatchAppender implements Engine.Changes {
         return deletedBytes;
     }
 
-    /** The batch that was appended, with locations in place of its values. */
-    Engine.Batch forIndex(Engine.Batch appended) {
-        return Engine.Batch.sorted(to -> appended.applyTo(new Engine.Changes() {
-            private int next;
-
-            @Override
-            public void put(byte[] key, byte[] value) {
-                int length = SegmentRecord.length(key.length, value.length);
-                to.put(key, new Location(writer.segment.number, offsets[next++], length).encode());
-            }
-
-            @Override
-            public void delete(byte[] key) {
-                to.delete(key);
-            }
-
-            @Override
-            public void deleteRange(byte[] from, byte[] end) {
-                to.deleteRange(from, end);
-            }
-        }));
+    /** What was appended, with locations in place of the values. */
+    Engine.Batch forIndex() {
+        return Engine.Batch.sorted(indexed::applyTo);
     }
 }

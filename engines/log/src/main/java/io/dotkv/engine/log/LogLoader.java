@@ -145,8 +145,8 @@ final class LogLoader {
         }
         return new EngineException(
                 "the index of its " + keys + " keys does not fit into memory. It needs about " + ((bytes >> 20) + 1)
-                        + " MiB: start the node with more --memory-mib, or with a third more than that as "
-                        + "--block-cache-mib",
+                        + " MiB: start the node with more --memory-mib, or with --block-cache-mib "
+                        + ((LogProvider.blockCacheBytesFor(bytes) >> 20) + 1),
                 cause);
     }
 }

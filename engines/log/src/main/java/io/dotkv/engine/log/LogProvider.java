@@ -1,6 +1,7 @@
 package io.dotkv.engine.log;
 
 import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.cache.RowCache;
 import io.dotkv.engine.journal.disk.SystemDisk;
 import io.dotkv.engine.memory.OffHeapMap;
 import io.dotkv.kernel.system.ThreadScheduler;
@@ -16,12 +17,15 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Provides the {@link LogEngine}, behind the journal and the event files. */
+/** Provides the {@link LogEngine}, behind a row cache, event files and journals. */
 public final class LogProvider implements EngineProvider {
     private static final Logger LOG = LoggerFactory.getLogger(LogProvider.class);
 
     /** Between two steps of merging in the background, so that it reads at most 100 MB a second. */
     private static final long PAUSE_NANOS = 5_000_000;
+
+    private static final int ROW_CACHE_SHARE = 4;
+    private static final long MAX_ROW_CACHE_BYTES = 64L << 20;
 
     @Override
     public String name() {
@@ -33,10 +37,20 @@ public final class LogProvider implements EngineProvider {
         return true;
     }
 
-    /** The index gets the share of the block cache, but for what the event files take. */
+    /** The index gets the share of the block cache, but for what the row cache and the event files take. */
     @Override
     public Engine open(EngineSettings settings) {
-        return open(settings, settings.blockCacheBytes() - EngineStack.filterBytes(settings));
+        return open(settings, settings.blockCacheBytes() - rowCacheBytes(settings) - EngineStack.filterBytes(settings));
+    }
+
+    /** Small, since a miss costs only a system call while the system has the segment in memory. */
+    private static long rowCacheBytes(EngineSettings settings) {
+        return Math.min(settings.blockCacheBytes() / ROW_CACHE_SHARE, MAX_ROW_CACHE_BYTES);
+    }
+
+    /** A block cache that has room for an index of this size. */
+    static long blockCacheBytesFor(long indexBytes) {
+        return (indexBytes + Math.min(indexBytes / 2, MAX_ROW_CACHE_BYTES)) * 4 / 3;
     }
 
     /** The index takes as much memory as the keys need. */
@@ -55,7 +69,7 @@ public final class LogProvider implements EngineProvider {
             Executor paced = step -> merging.schedule(step, PAUSE_NANOS);
             Engine log =
                     LogEngine.open(ports(disk, settings, indexBytes, paced), LogSettings.of(settings.maxOpenFiles()));
-            return EngineStack.open(closing(log, merging), disk, settings);
+            return EngineStack.open(RowCache.of(closing(log, merging), rowCacheBytes(settings)), disk, settings);
         } catch (RuntimeException e) {
             merging.close();
             disk.close();

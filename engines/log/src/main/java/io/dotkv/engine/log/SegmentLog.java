@@ -69,7 +69,7 @@ final class SegmentLog {
             throw Objects.requireNonNull(e.getCause());
         }
         writer.commit(sync);
-        index.write(appender.forIndex(batch), false);
+        index.write(appender.forIndex(), false);
         return appender.deletedBytes();
     }
 

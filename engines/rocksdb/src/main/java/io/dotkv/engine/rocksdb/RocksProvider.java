@@ -1,16 +1,14 @@
 package io.dotkv.engine.rocksdb;
 
 import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.cache.RowCache;
 import io.dotkv.engine.journal.disk.SystemDisk;
-import io.dotkv.engine.journal.table.KeyHash;
-import io.dotkv.engine.rocksdb.cache.RowCache;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /** Provides the {@link RocksEngine}, behind a row cache, event files and journals. */
@@ -40,8 +38,7 @@ public final class RocksProvider implements EngineProvider {
             rocks.close();
             throw e;
         }
-        return EngineStack.open(
-                new RowCache(rocks, rowBytes, new KeyHash(new SecureRandom().nextLong())), place, settings);
+        return EngineStack.open(RowCache.of(rocks, rowBytes), place, settings);
     }
 
     @Override

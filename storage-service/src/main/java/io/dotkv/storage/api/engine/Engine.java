@@ -125,6 +125,14 @@ public interface Engine extends View, AutoCloseable {
 
         /** Deletes the keys from the first, inclusive, to the second, exclusive, which is not below the first. */
         void deleteRange(byte[] from, byte[] to);
+
+        /**
+         * Whether it has a use for puts and deletes of keys with this {@linkplain RebuildKeys#prefixOf prefix}. A
+         * sorted batch may leave the others out.
+         */
+        default boolean wants(int prefix) {
+            return true;
+        }
     }
 
     /** Changes that are carried out together, in order. It keeps the arrays that it is given. */

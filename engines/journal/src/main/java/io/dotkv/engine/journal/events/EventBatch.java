@@ -44,6 +44,11 @@ final class EventBatch implements Engine.Changes {
         change(key, null);
     }
 
+    @Override
+    public boolean wants(int prefix) {
+        return EventKind.ofPrefix(prefix) != null;
+    }
+
     private void change(byte[] key, byte @Nullable [] value) {
         if (EventKind.of(key) == null) {
             return;
@@ -110,6 +115,11 @@ final class EventBatch implements Engine.Changes {
             if (passes(key)) {
                 to.delete(key);
             }
+        }
+
+        @Override
+        public boolean wants(int prefix) {
+            return EventKind.ofPrefix(prefix) == null;
         }
 
         private boolean passes(byte[] key) {

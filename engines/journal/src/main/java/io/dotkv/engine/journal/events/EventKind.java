@@ -3,6 +3,7 @@ package io.dotkv.engine.journal.events;
 import static java.util.Arrays.compareUnsigned;
 
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.engine.RebuildKeys;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of keys that are kept in event files. A key begins with two bytes of partition and one of its kind. */
@@ -25,10 +26,16 @@ enum EventKind {
 
     /** Null for a key that belongs to the engine behind. */
     static @Nullable EventKind of(byte[] key) {
-        if (key.length <= KIND_AT) {
-            return null;
-        }
-        return key[KIND_AT] == NAMES.code ? NAMES : key[KIND_AT] == LOG.code ? LOG : null;
+        return key.length <= KIND_AT ? null : ofCode(key[KIND_AT]);
+    }
+
+    /** The same for all keys with a {@linkplain RebuildKeys#prefixOf prefix}. */
+    static @Nullable EventKind ofPrefix(int prefix) {
+        return ofCode((byte) prefix);
+    }
+
+    private static @Nullable EventKind ofCode(byte code) {
+        return code == NAMES.code ? NAMES : code == LOG.code ? LOG : null;
     }
 
     /** The kind that all keys of a range have, if any. */

@@ -197,7 +197,9 @@ public final class Memtable {
         Collection<KeyGroup> all = groups.within(from, to);
         DeletedRanges deleted = groups.deletedWithin(all, from, to, limit);
         deleted.applyTo(changes);
-        MemtableCursor cursor = new MemtableCursor(this, limit, List.copyOf(all), deleted);
+        List<KeyGroup> wanted =
+                all.stream().filter(group -> changes.wants(group.prefix())).toList();
+        MemtableCursor cursor = new MemtableCursor(this, limit, wanted, deleted);
         for (byte[] key = cursor.seek(from); key != null; key = cursor.next()) {
             if (cursor.isValue()) {
                 changes.put(key, cursor.value());

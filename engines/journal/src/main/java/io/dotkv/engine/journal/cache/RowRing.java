@@ -1,4 +1,4 @@
-package io.dotkv.engine.rocksdb.cache;
+package io.dotkv.engine.journal.cache;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;

@@ -1,10 +1,11 @@
-package io.dotkv.engine.rocksdb.cache;
+package io.dotkv.engine.journal.cache;
 
 import io.dotkv.engine.journal.table.KeyHash;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineStatistic;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -31,8 +32,12 @@ public final class RowCache extends ForwardingEngine {
     /** Guarded by {@link #changing}. */
     private boolean closed;
 
-    /** @param behind takes all changes of a batch before it shows any; is closed with the cache */
-    public RowCache(Engine behind, long limitBytes, KeyHash hash) {
+    /** @param behind takes all changes of a batch once, before it shows any; is closed with the cache */
+    public static RowCache of(Engine behind, long limitBytes) {
+        return new RowCache(behind, limitBytes, new KeyHash(new SecureRandom().nextLong()));
+    }
+
+    RowCache(Engine behind, long limitBytes, KeyHash hash) {
         super(behind);
         this.behind = behind;
         this.limitBytes = limitBytes;

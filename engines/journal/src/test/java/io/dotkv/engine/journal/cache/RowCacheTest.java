@@ -1,4 +1,4 @@
-package io.dotkv.engine.rocksdb.cache;
+package io.dotkv.engine.journal.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
