@@ -35,6 +35,11 @@ public final class SerialTask implements Runnable {
         }
     }
 
+    /** Whether a run was requested and has not ended. */
+    public boolean isDue() {
+        return asked.get() > 0;
+    }
+
     @Override
     public void run() {
         int seen = asked.get();

@@ -35,6 +35,9 @@ public final class ReplicaClient {
     /** A replica in another zone is preferred when those in the own zone have so many more calls unanswered. */
     private static final int ZONE_DISTANCE = 1_000;
 
+    /** A message of its own costs both nodes system calls and a wake-up, which count as so many unanswered calls. */
+    private static final int MESSAGE_DISTANCE = 32;
+
     private final NodeId node;
     private final Storage storage;
     private final boolean own;
@@ -90,7 +93,7 @@ public final class ReplicaClient {
 
     /** The lower, the better is it to ask this one. */
     int distance() {
-        return unanswered() + (near ? 0 : ZONE_DISTANCE);
+        return unanswered() + (storage.isBatching() ? 0 : MESSAGE_DISTANCE) + (near ? 0 : ZONE_DISTANCE);
     }
 
     /** Whether it can keep writes for replicas on other nodes under this registration, which is 0 when it has none. */

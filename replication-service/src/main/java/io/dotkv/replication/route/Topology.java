@@ -132,8 +132,8 @@ public final class Topology {
 
     /**
      * The replicas of a partition in order of preference: the own one, then those that can be reached, first in the own
-     * zone, and there those with the fewest calls unanswered. While the partition moves, those that answer no reads
-     * come last.
+     * zone, and there those with the fewest calls unanswered, or to which a message is about to go. While the partition
+     * moves, those that answer no reads come last.
      */
     public ReplicaClient[] preferred(PartitionId partition) {
         ReplicaClient[] sorted = setOf(partition).replicas.clone();

@@ -36,6 +36,7 @@ class TopologyTest {
 
     private final AgreeingCluster cluster = new AgreeingCluster(1, 3, "a", "b", "c");
     private final Set<String> unreachable = new HashSet<>();
+    private final Set<String> batching = new HashSet<>();
     private final Map<NodeId, UnreachableStorage> storages = new HashMap<>();
 
     /** A storage that is there unless a test says otherwise. */
@@ -50,6 +51,11 @@ class TopologyTest {
         @Override
         public boolean isReachable() {
             return !unreachable.contains(node);
+        }
+
+        @Override
+        public boolean isBatching() {
+            return batching.contains(node);
         }
     }
 
@@ -82,6 +88,17 @@ class TopologyTest {
         assertThat(names(topology().preferred(ONLY))).containsExactly("a", "c", "b", "d", "e");
         cluster.change(new LayoutChange.Advance(2, List.of(ONLY)));
         assertThat(names(topology().preferred(ONLY))).containsExactly("d", "c", "e", "a", "b");
+    }
+
+    @Test
+    void aReplicaToWhichAMessageIsAboutToGoComesBeforeOthersThatCanBeReached() {
+        for (String joined : List.of("b", "c")) {
+            batching.clear();
+            batching.add(joined);
+            assertThat(names(topology().preferred(ONLY))).startsWith("a", joined);
+        }
+        unreachable.add("c");
+        assertThat(names(topology().preferred(ONLY))).containsExactly("a", "b", "c");
     }
 
     @Test

@@ -51,6 +51,11 @@ public interface Storage extends AutoCloseable {
         return false;
     }
 
+    /** Whether a message to it is about to be sent, which a further call would share. */
+    default boolean isBatching() {
+        return false;
+    }
+
     /** Stops; calls in flight are answered first. */
     @Override
     void close();

@@ -173,6 +173,11 @@ public final class RemoteStorage implements Storage {
         return link.isAnswering();
     }
 
+    @Override
+    public boolean isBatching() {
+        return link.isBatching();
+    }
+
     /** Sends heartbeats no more often than this while no call waits. */
     public void probeWhenIdleEvery(Duration interval) {
         link.probeWhenIdleEvery(interval);

@@ -30,9 +30,13 @@ import io.dotkv.storage.grpc.packed.PackedRecord;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,6 +126,27 @@ class PackedExchangeTest {
         assertThat(peer.requests.getLast().messages.getLast().getCallsList())
                 .extracting(Call::getTraceparent)
                 .containsExactly("parent");
+    }
+
+    @Test
+    void aStorageIsBatchingFromACallUntilItsMessageIsSent() {
+        Queue<Runnable> turn = new ArrayDeque<>();
+        AtomicBoolean waits = new AtomicBoolean();
+        Executor sender = task -> {
+            if (waits.get()) {
+                turn.add(task);
+            } else {
+                task.run();
+            }
+        };
+        try (InProcess real = InProcess.connected(ExchangeSettings.defaults(), sender)) {
+            waits.set(true);
+            assertThat(real.remote.isBatching()).isFalse();
+            var _ = real.read();
+            assertThat(real.remote.isBatching()).isTrue();
+            turn.remove().run();
+            assertThat(real.remote.isBatching()).isFalse();
+        }
     }
 
     @Test

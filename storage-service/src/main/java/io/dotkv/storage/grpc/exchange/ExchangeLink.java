@@ -82,6 +82,11 @@ public final class ExchangeLink implements ExchangeSession.Owner {
         return current != null && current.isAnswering() && !closed;
     }
 
+    public boolean isBatching() {
+        ExchangeSession current = session;
+        return current != null && current.isBatching();
+    }
+
     /** Sends a call whose deadline has not passed, or refuses it when there is no established stream. */
     public void send(PendingCall call) {
         long now = ports.clock().monotonicNanos();

@@ -96,6 +96,11 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         return isEstablished() && silence.isAnswering();
     }
 
+    /** Whether calls wait for a drain that is due. Those that wait for the transport or a silent peer do not count. */
+    boolean isBatching() {
+        return drain.isDue() && !unsent.isEmpty() && silence.isAlive();
+    }
+
     /** Whether a call waits for its answer. */
     public boolean isWaiting() {
         return pending.count() > 0;
