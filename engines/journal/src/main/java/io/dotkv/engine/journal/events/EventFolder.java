@@ -38,6 +38,10 @@ final class EventFolder {
         return isDurable;
     }
 
+    long freeBytes() {
+        return disk.freeBytes();
+    }
+
     /** Of the files that are there. */
     List<Long> numbers() throws IOException {
         return disk.list().stream()

@@ -112,13 +112,22 @@ final class EventStore {
     private void merge(long sequence) throws IOException {
         long step = policy.step(batchEntries);
         for (RunMerge merge : List.copyOf(merges)) {
-            advance(merge, step);
+            // Deletes go on when the disk is nearly full, and their batches must not fill it by a merge.
+            if (MergePolicy.fits(merge.inputs(), folder.freeBytes())) {
+                advance(merge, step);
+            } else {
+                abandon(merge);
+            }
         }
         dropHiddenRuns();
-        for (List<LiveRun> due = policy.due(runs); !due.isEmpty(); due = policy.due(runs)) {
+        for (List<LiveRun> due = dueRuns(); !due.isEmpty(); due = dueRuns()) {
             advance(begin(due, sequence), step);
             dropHiddenRuns();
         }
+    }
+
+    private List<LiveRun> dueRuns() {
+        return policy.due(runs, folder.freeBytes());
     }
 
     private RunMerge begin(List<LiveRun> inputs, long sequence) throws IOException {

@@ -22,15 +22,18 @@ record MergePolicy(EventKind kind, EventSettings settings) {
     /** A batch counts as this part of a full run at least, so that merges end when batches are small. */
     private static final int LEAST_STEP = 1024;
 
-    /** The next runs to merge, the oldest first; none when nothing is due. One merge at a time for each level. */
-    List<LiveRun> due(List<LiveRun> runs) {
+    /**
+     * The next runs to merge, the oldest first; none when nothing is due. One merge at a time for each level, and none
+     * that could take more than half of the free disk.
+     */
+    List<LiveRun> due(List<LiveRun> runs, long freeBytes) {
         Set<Integer> busy = new TreeSet<>();
         runs.stream().filter(LiveRun::isMerging).forEach(run -> busy.add(run.level()));
         List<LiveRun> chosen = new ArrayList<>();
         long entries = 0;
         for (LiveRun run : runs) {
             boolean isFree = run.canBeMerged() && !busy.contains(run.level());
-            if (isFree && isWasteful(run)) {
+            if (isFree && isWasteful(run) && fits(List.of(run), freeBytes / 2)) {
                 return List.of(run);
             }
             boolean joins = isFree && run.run().entries() < settings.fullEntries();
@@ -41,12 +44,24 @@ record MergePolicy(EventKind kind, EventSettings settings) {
             if (joins) {
                 chosen.add(run);
                 entries += run.entries();
-                if (chosen.size() == fanout(run.level()) || entries >= settings.fullEntries()) {
+                boolean isEnough = chosen.size() == fanout(run.level()) || entries >= settings.fullEntries();
+                if (isEnough && fits(chosen, freeBytes / 2)) {
                     return chosen;
+                } else if (isEnough) {
+                    chosen.clear();
+                    entries = 0;
                 }
             }
         }
         return List.of();
+    }
+
+    /** Whether the result of merging these runs surely takes less than so many bytes. */
+    static boolean fits(List<LiveRun> inputs, long bytes) {
+        return inputs.stream()
+                        .mapToLong(input -> input.run().info().fileBytes())
+                        .sum()
+                < bytes;
     }
 
     private int fanout(int level) {

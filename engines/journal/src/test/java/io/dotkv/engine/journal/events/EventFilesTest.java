@@ -44,6 +44,29 @@ class EventFilesTest extends EngineContract {
     }
 
     @Test
+    void mergesWaitWhileTheDiskIsNearlyFullAndWritesGoOn() {
+        writeNames(0, 100, Integer.MAX_VALUE);
+        int usual = rig.disk.paths().size();
+
+        writeNames(100, 200, 600);
+        int crowded = rig.disk.paths().size();
+        writeNames(200, 400, Integer.MAX_VALUE);
+
+        assertThat(crowded)
+                .isGreaterThan(usual + 30)
+                .isGreaterThan(rig.disk.paths().size() + 20);
+        assertThat(EventRig.entries(rig.files())).hasSize(400);
+    }
+
+    private void writeNames(int from, int to, long freeBytes) {
+        for (int number = from; number < to; number++) {
+            byte[] name = name(1, number);
+            rig.disk.limitTo(rig.disk.usedBytes() + freeBytes);
+            rig.write(changes -> changes.put(name, VALUE));
+        }
+    }
+
+    @Test
     void theKindsAreThoseOfTheReplica() {
         EngineKeys keys = new EngineKeys(new PartitionId(3));
 
