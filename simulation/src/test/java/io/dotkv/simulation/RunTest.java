@@ -91,8 +91,13 @@ class RunTest {
     void everythingHoldsInFreshRuns() {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("dotkv.simulation.seconds"));
         long seed = System.nanoTime() >>> 1;
+        List<SimulatedEngine> engines = List.of(SimulatedEngine.values());
         do {
-            assertHolds(WatchedRun.of(seed++, RunOptions.defaults()));
+            SimulatedEngine engine = engines.get(Math.floorMod(++seed, engines.size()));
+            assertThat(WatchedRun.of(seed, RunOptions.defaults().withDataLoss().with(engine))
+                            .violations())
+                    .as("dotkv sim --data-loss --engine %s --seed %d", engine, seed)
+                    .isEmpty();
         } while (System.nanoTime() < end);
     }
 

@@ -6,7 +6,9 @@ import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +47,30 @@ final class ReleasedFoldersTest {
             if (!release.isFirst()) {
                 assertScanAndSequenceContinue(release, node);
             }
+        }
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource(Release.SINCE_SECOND)
+    void aFirstStartThatIsKilledAgainAndAgainKeepsTheDataAndTheRequestIds(Release release) throws IOException {
+        Transcript reads = Transcript.of(release.lines("reads.txt"));
+        Path engine = folder.resolve("n1/storage/rocksdb");
+        try (RunningNode node = opened(release)) {
+            // The migration makes these one after the other.
+            for (String made : List.of("events", "events/0000000001.events", "journal", "journal/0")) {
+                while (node.isAlive() && !Files.exists(engine.resolve(made))) {
+                    Thread.onSpinWait();
+                }
+                node.kill();
+                node.startWith("--accept-copy");
+            }
+            node.awaitServing();
+            Calls.command(
+                    node.endpoint(), "update", "counter", "counter", "add", "5000000000", "--request-id", "counted");
+
+            assertThat(reads.differences(JsonFacts.VALUES, folder, "--endpoint", node.endpoint()))
+                    .isEmpty();
         }
     }
 

@@ -210,6 +210,7 @@ class LogDamageTest {
             rig.disk.delete(name);
             try (Engine again = rig.open()) {
                 assertThat(contentOf(again)).isEqualTo(content);
+                assertThat(rig.disk.sizeOf(name)).isGreaterThan(FileHeader.BYTES);
             }
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
@@ -23,6 +24,7 @@ import io.dotkv.proto.storage.v1.Packed;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.grpc.codec.TimeLimits;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -71,6 +73,28 @@ class PackedCodecTest {
                         .isEqualTo(new PackedCall.OfApply(sent.get(index)));
             }
         });
+    }
+
+    /** Its value is copied into the message, and out of it, once each. */
+    @Test
+    void anApplyCostsLittleMoreThanItsValueOnTheWireAndInMemory() throws Exception {
+        int valueBytes = 100_000;
+        Leaf large = with(LEAF, Bytes.wrap(new byte[valueBytes]));
+        Requests.Apply apply = new Requests.Apply(
+                7, new Delta(KEY, List.of(large), ROW.context(), List.of(DOT)), "id", DEADLINE_NANOS);
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < 3; round++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            byte[] wire =
+                    PackedFrame.encode(List.of(PackedCodec.encode(1, apply, 0))).toByteArray();
+            var _ = PackedCodec.decodeCall(
+                    PackedFrame.decode(Packed.parseFrom(wire)).getFirst(), LIMITS, 0);
+            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            assertThat(wire.length).isLessThan(valueBytes + 100);
+        }
+
+        assertThat(least).isLessThan(2L * valueBytes + 5_000);
     }
 
     @Test
