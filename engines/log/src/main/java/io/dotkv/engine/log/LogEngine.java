@@ -11,6 +11,7 @@ import io.dotkv.storage.api.engine.EngineStatistic;
 import io.dotkv.storage.api.engine.Room;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +48,14 @@ public final class LogEngine implements Engine {
      * @throws EngineException when the files cannot be used, or their keys do not fit into the index
      */
     public static LogEngine open(LogPorts ports, LogSettings settings) {
+        return open(ports, settings, Runnable::run);
+    }
+
+    /** The same, with a second thread that fills the index. */
+    static LogEngine open(LogPorts ports, LogSettings settings, Executor indexer) {
         try {
             DamageFlag damage = new DamageFlag(ports.disk());
-            LogEngine engine = new LogEngine(LogLoader.open(ports, settings, damage), damage, ports, settings);
+            LogEngine engine = new LogEngine(LogLoader.open(ports, settings, indexer, damage), damage, ports, settings);
             engine.writer.mergeSoon();
             return engine;
         } catch (IOException | EngineException e) {

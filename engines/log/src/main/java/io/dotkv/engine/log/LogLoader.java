@@ -1,22 +1,18 @@
 package io.dotkv.engine.log;
 
 import io.dotkv.engine.journal.disk.Disk;
-import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.EngineException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the log of a folder: recovers its segments, fills the index from their hint files, and deals with damage. */
 final class LogLoader {
-    private static final int BATCH_KEYS = 2048;
-
-    /** At most what the index takes for a key beyond the key itself. */
-    private static final int INDEX_BYTES_PER_KEY = 60;
 
     private final LogPorts ports;
     private final LogSettings settings;
+    private final Executor indexer;
     private final Disk disk;
     private final List<Segment> segments = new ArrayList<>();
     private final List<HintFile> hints = new ArrayList<>();
@@ -28,16 +24,18 @@ final class LogLoader {
     /** Names of segments whose changes are not known. */
     private final List<String> unknown = new ArrayList<>();
 
-    private LogLoader(LogPorts ports, LogSettings settings) {
+    private LogLoader(LogPorts ports, LogSettings settings, Executor indexer) {
+        this.indexer = indexer;
         this.ports = ports;
         this.settings = settings;
         this.disk = ports.disk();
     }
 
-    static SegmentLog open(LogPorts ports, LogSettings settings, DamageFlag damage) throws IOException {
-        SegmentLog log = new LogLoader(ports, settings).tryToOpen(damage);
+    static SegmentLog open(LogPorts ports, LogSettings settings, Executor indexer, DamageFlag damage)
+            throws IOException {
+        SegmentLog log = new LogLoader(ports, settings, indexer).tryToOpen(damage);
         if (log == null) {
-            log = new LogLoader(ports, settings).tryToOpen(damage);
+            log = new LogLoader(ports, settings, indexer).tryToOpen(damage);
         }
         if (log == null) {
             throw new IOException("the disk does not return what was written to it");
@@ -59,7 +57,7 @@ final class LogLoader {
                 LogRebuild.abandon(new LiveKeys(hints), manifest, why, ports, settings);
                 return null;
             }
-            fillIndex();
+            new IndexLoader(hints, ports.index(), indexer).run(this::countAsLive);
             log = new SegmentLog(segments, live, ports, settings);
             LogRebuild.check(log, damage.isSet() ? segments : cut, ports.copies());
             damage.clear();
@@ -105,48 +103,8 @@ final class LogLoader {
         }
     }
 
-    private void fillIndex() throws IOException {
-        LiveKeys keys = new LiveKeys(hints);
-        List<SegmentRecord> batch = new ArrayList<>(BATCH_KEYS);
-        for (SegmentRecord hint = keys.next(); hint != null; hint = keys.next()) {
-            Location location = hint.location();
-            live.add(
-                    segments.get((int) (location.segment() - segments.getFirst().number)),
-                    hint.key(),
-                    location.length());
-            batch.add(hint);
-            if (batch.size() == BATCH_KEYS) {
-                index(batch);
-            }
-        }
-        index(batch);
-    }
-
-    private void index(List<SegmentRecord> batch) throws IOException {
-        try {
-            ports.index()
-                    .write(
-                            Engine.Batch.sorted(to -> batch.forEach(
-                                    hint -> to.put(hint.key(), hint.location().encode()))),
-                            false);
-        } catch (EngineException full) {
-            throw doesNotFit(full);
-        }
-        batch.clear();
-    }
-
-    private EngineException doesNotFit(EngineException cause) throws IOException {
-        long keys = 0;
-        long bytes = 0;
-        LiveKeys all = new LiveKeys(hints);
-        for (SegmentRecord hint = all.next(); hint != null; hint = all.next()) {
-            keys++;
-            bytes += hint.key().length + INDEX_BYTES_PER_KEY;
-        }
-        return new EngineException(
-                "the index of its " + keys + " keys does not fit into memory. It needs about " + ((bytes >> 20) + 1)
-                        + " MiB: start the node with more --memory-mib, or with --block-cache-mib "
-                        + ((LogProvider.blockCacheBytesFor(bytes) >> 20) + 1),
-                cause);
+    private void countAsLive(SegmentRecord hint) {
+        Location location = hint.location();
+        live.add(segments.get((int) (location.segment() - segments.getFirst().number)), hint.key(), location.length());
     }
 }

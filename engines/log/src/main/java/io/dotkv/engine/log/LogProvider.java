@@ -67,8 +67,10 @@ public final class LogProvider implements EngineProvider {
                 new ThreadScheduler("dotkv-merge", (_, failure) -> LOG.error("unexpected error in a merge", failure));
         try {
             Executor paced = step -> merging.schedule(step, PAUSE_NANOS);
-            Engine log =
-                    LogEngine.open(ports(disk, settings, indexBytes, paced), LogSettings.of(settings.maxOpenFiles()));
+            Engine log = LogEngine.open(
+                    ports(disk, settings, indexBytes, paced),
+                    LogSettings.of(settings.maxOpenFiles()),
+                    merging::execute);
             return EngineStack.open(RowCache.of(closing(log, merging), rowCacheBytes(settings)), disk, settings);
         } catch (RuntimeException e) {
             merging.close();

@@ -8,12 +8,12 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Engine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
  */
 final class LogBenchmark {
     private static final int KEY_BYTES = 19;
+    private static final byte[] PREFIX = {0, 0, 1, 'u', 's', 'e', 'r'};
     private static final byte[] VALUE = new byte[100];
     private static final int BATCH_KEYS = 100_000;
     private static final int GETS = 1_000_000;
@@ -63,11 +64,10 @@ final class LogBenchmark {
         }
         OffHeapMap loaded = newIndex();
         long wall = System.nanoTime();
-        long cpu = cpuNanos();
         try (Engine engine = open(loaded)) {
             report(
-                    "start: %.2f s, %.2f s of CPU, %.1f bytes a key",
-                    (System.nanoTime() - wall) / 1e9, (cpuNanos() - cpu) / 1e9, (double) loaded.takenBytes() / keys);
+                    "start: %.2f s, %.1f bytes a key",
+                    (System.nanoTime() - wall) / 1e9, (double) loaded.takenBytes() / keys);
             for (int round = 0; round < 2; round++) {
                 report("uniform gets: %.2f us cached, %.2f us by get", get(engine, true), get(engine, false));
             }
@@ -80,7 +80,10 @@ final class LogBenchmark {
 
     private Engine open(Engine index) {
         background.clear();
-        return LogEngine.open(new LogPorts(disk, index, background::add, LogPorts.Copies.NONE, 1), LogSettings.of(512));
+        return LogEngine.open(
+                new LogPorts(disk, index, background::add, LogPorts.Copies.NONE, 1),
+                LogSettings.of(512),
+                ForkJoinPool.commonPool());
     }
 
     /** As many puts as there are keys, in batches as the journal makes them. */
@@ -89,20 +92,20 @@ final class LogBenchmark {
         long puts = 0;
         long mostBytes = 0;
         for (int drawn = 0; drawn < keys; drawn += BATCH_KEYS) {
-            long[] hashes = IntStream.generate(numbers)
+            long[] ranks = IntStream.generate(numbers)
                     .limit(Math.min(BATCH_KEYS, keys - drawn))
-                    .mapToLong(LogBenchmark::hash)
+                    .mapToLong(LogBenchmark::rank)
                     .sorted()
                     .distinct()
                     .toArray();
             long before = cpuNanos();
-            engine.write(Engine.Batch.sorted(to -> Arrays.stream(hashes).forEach(it -> to.put(key(it), VALUE))), true);
+            engine.write(Engine.Batch.sorted(to -> Arrays.stream(ranks).forEach(it -> to.put(key(it), VALUE))), true);
             mostBytes = Math.max(mostBytes, engine.diskBytes());
             while (!background.isEmpty()) {
                 background.remove().run();
             }
             nanos += cpuNanos() - before;
-            puts += hashes.length;
+            puts += ranks.length;
         }
         double live = (double) keys * (KEY_BYTES + VALUE.length);
         report(
@@ -113,7 +116,7 @@ final class LogBenchmark {
     private double get(Engine engine, boolean isCached) {
         long before = cpuNanos();
         for (int get = 0; get < GETS; get++) {
-            byte[] key = key(hash(random.nextInt(keys)));
+            byte[] key = key(rank(random.nextInt(keys)));
             byte[] value = isCached ? engine.getCached(key) : Engine.NOT_CACHED;
             if (!Arrays.equals(Engine.isNotCached(value) ? engine.get(key) : value, VALUE)) {
                 throw new IllegalStateException("a value is wrong");
@@ -122,19 +125,19 @@ final class LogBenchmark {
         return (cpuNanos() - before) / 1e3 / GETS;
     }
 
-    /** Not negative, so that hashes have the order of their keys. */
-    private static long hash(int number) {
-        return (number * 0x9e3779b97f4a7c15L) >>> 1;
+    /** One of 256 partitions, and the number. Such ranks have the order of their keys. */
+    private static long rank(int number) {
+        return (number * 0x9e3779b97f4a7c15L) >>> 56 << Integer.SIZE | number;
     }
 
-    /** One of 256 partitions, the kind of a row, and 16 bytes that share little with the next key. */
-    private static byte[] key(long hash) {
-        return ByteBuffer.allocate(KEY_BYTES)
-                .putShort((short) (hash >>> 55))
-                .put((byte) 1)
-                .putLong(hash << 9)
-                .putLong(hash)
-                .array();
+    /** The partition, the kind of a row, and a key such as {@code user000000012345}. */
+    private static byte[] key(long rank) {
+        byte[] key = Arrays.copyOf(PREFIX, KEY_BYTES);
+        key[1] = (byte) (rank >>> Integer.SIZE);
+        for (int at = KEY_BYTES - 1, rest = (int) rank; at >= PREFIX.length; at--, rest /= 10) {
+            key[at] = (byte) ('0' + rest % 10);
+        }
+        return key;
     }
 
     private static long cpuNanos() {
