@@ -112,12 +112,7 @@ final class EventStore {
     private void merge(long sequence) throws IOException {
         long step = policy.step(batchEntries);
         for (RunMerge merge : List.copyOf(merges)) {
-            // Deletes go on when the disk is nearly full, and their batches must not fill it by a merge.
-            if (MergePolicy.fits(merge.inputs(), folder.freeBytes())) {
-                advance(merge, step);
-            } else {
-                abandon(merge);
-            }
+            advance(merge, step);
         }
         dropHiddenRuns();
         for (List<LiveRun> due = dueRuns(); !due.isEmpty(); due = dueRuns()) {
@@ -138,6 +133,11 @@ final class EventStore {
     }
 
     private void advance(RunMerge merge, long step) throws IOException {
+        // Deletes go on when the disk is nearly full, and their batches must not fill it by a merge.
+        if (!merge.isNeedless() && !MergePolicy.fits(merge.inputs(), folder.freeBytes())) {
+            abandon(merge);
+            return;
+        }
         try {
             if (!merge.isNeedless() && !merge.advance(step)) {
                 return;
@@ -195,6 +195,7 @@ final class EventStore {
             dropTombstones();
             if (tombstones.all().size() > settings.maxTombstones() / 2
                     && run.canBeMerged()
+                    && MergePolicy.fits(List.of(run), folder.freeBytes() / 2)
                     && tombstones.all().stream().anyMatch(run::needs)) {
                 advance(begin(List.of(run), sequence), Long.MAX_VALUE);
             }

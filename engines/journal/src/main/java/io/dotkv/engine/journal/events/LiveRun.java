@@ -47,6 +47,11 @@ final class LiveRun {
         return entries;
     }
 
+    /** About what these take of its file. */
+    long bytes() {
+        return (long) ((double) run.info().fileBytes() * entries / Math.max(1, run.entries()));
+    }
+
     EventManifest.Entry manifestEntry() {
         return new EventManifest.Entry(run.info(), (BitSet) partitions.clone());
     }

@@ -56,12 +56,9 @@ record MergePolicy(EventKind kind, EventSettings settings) {
         return List.of();
     }
 
-    /** Whether the result of merging these runs surely takes less than so many bytes. */
+    /** Whether what is left of these runs takes less than so many bytes. */
     static boolean fits(List<LiveRun> inputs, long bytes) {
-        return inputs.stream()
-                        .mapToLong(input -> input.run().info().fileBytes())
-                        .sum()
-                < bytes;
+        return inputs.stream().mapToLong(LiveRun::bytes).sum() < bytes;
     }
 
     private int fanout(int level) {
