@@ -194,6 +194,9 @@ public final class LogEngine implements Engine {
         SegmentList list = segments.present();
         long live = log.live.total();
         return List.of(
+                // The row cache and the memtables in front of it add their figures to these two.
+                gauge(EngineStatistic.CACHE_SIZE, "By", "Size of the block cache, with the memtables.", 0),
+                gauge(EngineStatistic.CACHE_LIMIT, "By", "Capacity of the block cache.", 0),
                 gauge("dotkv.engine.segments", "", "Segments of the log.", list.all.size()),
                 gauge("dotkv.engine.live.size", "By", "Size of the records that hold a present value.", (double) live),
                 gauge("dotkv.engine.garbage.size", "By", "Size of the records that merging can drop.", (double)

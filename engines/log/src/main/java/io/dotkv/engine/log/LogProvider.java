@@ -40,7 +40,12 @@ public final class LogProvider implements EngineProvider {
     /** The index gets the share of the block cache, but for what the row cache and the event files take. */
     @Override
     public Engine open(EngineSettings settings) {
-        return open(settings, settings.blockCacheBytes() - rowCacheBytes(settings) - EngineStack.filterBytes(settings));
+        // A checkpoint has the keys of its memtable on the heap, and a memtable is at most half of this.
+        long memtableBytes =
+                Math.min(settings.memtableBytes(), Runtime.getRuntime().maxMemory() / 4);
+        return open(
+                settings.withMemtableBytes(memtableBytes),
+                settings.blockCacheBytes() - rowCacheBytes(settings) - EngineStack.filterBytes(settings));
     }
 
     /** Small, since a miss costs only a system call while the system has the segment in memory. */

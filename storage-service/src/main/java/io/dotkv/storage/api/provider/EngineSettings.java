@@ -39,6 +39,10 @@ public record EngineSettings(
         return new EngineSettings(directory, bytes, memtableBytes, maxOpenFiles, compression, shards);
     }
 
+    public EngineSettings withMemtableBytes(long bytes) {
+        return new EngineSettings(directory, blockCacheBytes, bytes, maxOpenFiles, compression, shards);
+    }
+
     public EngineSettings withShards(int count) {
         return new EngineSettings(directory, blockCacheBytes, memtableBytes, maxOpenFiles, compression, count);
     }
