@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /** Provides the {@link RocksEngine}, behind a row cache, event files and journals. */
 public final class RocksProvider implements EngineProvider {
-    private static final int ROW_CACHE_SHARE = 2;
+    /** A row takes less memory here than with its block in the cache of RocksDB, and is found sooner. */
+    private static final int ROW_CACHE_PERCENT = 60;
 
     @Override
     public String name() {
@@ -27,7 +28,7 @@ public final class RocksProvider implements EngineProvider {
 
     @Override
     public Engine open(EngineSettings settings) {
-        long rowBytes = settings.blockCacheBytes() / ROW_CACHE_SHARE;
+        long rowBytes = settings.blockCacheBytes() / 100 * ROW_CACHE_PERCENT;
         long blockBytes = settings.blockCacheBytes() - rowBytes - EngineStack.filterBytes(settings);
         // First, since a rebuild replaces the whole folder.
         Engine rocks = RocksEngine.open(settings.withBlockCacheBytes(blockBytes));
