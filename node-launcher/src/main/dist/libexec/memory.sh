@@ -109,8 +109,12 @@ size_node() {
   network=$((memory / 8))
   [ "$network" -le 1024 ] || network=1024
   [ "$network" -ge 16 ] || network=16
-  dotkv_java+=("-Ddotkv.memoryMib=$memory" "-Xms$((heap * 4 / 9))m" "-Xmn$((heap * 5 / 18))m" "-Xmx${heap}m"
+  dotkv_java+=("-Ddotkv.memoryMib=$memory" "-Xms$((heap * 4 / 15))m" "-Xmn$((heap / 10))m" "-Xmx${heap}m"
     "-XX:MaxDirectMemorySize=${network}m" -XX:+ExitOnOutOfMemoryError)
+  # Huge pages spare misses of the TLB, and take about 10 MiB more. Only Java for Linux has the option.
+  if ((memory >= 1024)) && [ -e /sys/kernel/mm/transparent_hugepage/enabled ]; then
+    dotkv_java+=(-XX:+UseTransparentHugePages)
+  fi
   # What is freed goes back to the system: the heap after a collection, native memory every few seconds, large blocks at once.
   dotkv_java+=(-XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:TrimNativeHeapInterval=10000)
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2} MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-262144}

@@ -107,7 +107,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
 
     private static void checkHeap(long limit, long heap, int maxValueBytes) {
         long leastHeap = leastHeap(maxValueBytes);
-        // Java does not count a survivor space, which is a thirty-sixth.
+        // Java does not count a survivor space, which is less than a thirtieth.
         if (heap + heap / 32 < leastHeap) {
             throw new IllegalArgumentException(String.format(
                     Locale.ROOT,
