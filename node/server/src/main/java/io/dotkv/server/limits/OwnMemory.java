@@ -2,6 +2,7 @@ package io.dotkv.server.limits;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +17,7 @@ public final class OwnMemory {
     private static final long WORTH_BYTES = 32L << 20;
 
     private long collectionsBefore;
+    private long collectedBytes;
 
     /** The memory of the container, or without one of the machine. */
     public static long total() {
@@ -30,19 +32,28 @@ public final class OwnMemory {
         return mib > 0 ? mib << 20 : Math.min(MemoryPlan.DEFAULT_LIMIT, total() / 4);
     }
 
-    /**
-     * Called now and then: has the heap collected and shrunk when nothing has filled it since the last call, and much
-     * of it is unused. A busy node collects by itself, and would only get the memory again.
-     */
+    /** Called now and then: has the heap collected and shrunk when that is worth its pause. */
     public void giveBack() {
-        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        long collections = collections();
-        boolean isIdle = collections == collectionsBefore;
-        if (isIdle && heap.getCommitted() - heap.getInit() > WORTH_BYTES) {
-            ManagementFactory.getMemoryMXBean().gc();
-            LOG.debug("the heap was collected while nothing happened, and had {} bytes before", heap.getCommitted());
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        MemoryUsage heap = memory.getHeapMemoryUsage();
+        if (isWorthCollecting(heap, collectedBytes, collections() == collectionsBefore)) {
+            memory.gc();
+            collectedBytes = memory.getHeapMemoryUsage().getCommitted();
+            LOG.debug("the heap was collected, and went from {} to {} bytes", heap.getCommitted(), collectedBytes);
         }
         collectionsBefore = collections();
+    }
+
+    /**
+     * The serial collector leaves old garbage alone until the heap has its largest size. So a busy node is collected
+     * when its heap has grown by half.
+     *
+     * @param collectedBytes the size of the heap after the last such collection
+     * @param isIdle whether nothing has filled the heap lately
+     */
+    static boolean isWorthCollecting(MemoryUsage heap, long collectedBytes, boolean isIdle) {
+        long toleratedBytes = isIdle ? 0 : Math.max(heap.getInit(), collectedBytes) * 3 / 2;
+        return heap.getCommitted() > Math.max(toleratedBytes, heap.getInit() + WORTH_BYTES);
     }
 
     private static long collections() {
