@@ -108,7 +108,7 @@ def _parser() -> argparse.ArgumentParser:
     option("--keys", _at_least(int, 10), "100000", "the number of keys; the rows keys-* have 10 and 100 times as many")
     option("--rounds", _at_least(int, 1), "3", "rounds of each row; up to two are added for those that do not count")
     option("--seconds", _at_least(float, 0.1), "3", "the length of a turn; a run of YCSB is as long as all rounds")
-    option("--warm-up", _at_least(float, 0), "240", "the limit for all warm-up of one system, in seconds")
+    option("--warm-up", _at_least(float, 0), "240", "seconds for all warm-up of a system; Cassandra gets five times")
     option("--jit", _at_least(float, 0), f"{Limits.jit_percent}", "the percentage of CPU time that compilers may take")
     option("--idle", _at_least(float, 0), f"{Limits.idle_percent}", "the percentage of the machine for idle clusters")
     option("--minutes", _at_least(int, 1), "45", "the length of the row sustained")

@@ -13,6 +13,7 @@ from peers.rows import ROWS, Kind, Row
 BEGIN, END = "<!-- begin of what make bench-peers writes -->", "<!-- end of what make bench-peers writes -->"
 RATIOS_PLOT, MINUTES_PLOT = "plots/peers.svg", "plots/sustained.svg"
 REFERENCE_MINUTE = 5
+DETAILED_ROWS = ("put", "get")
 FIGURES: dict[str, Callable[[Turn], float]] = {
     "operations per second": lambda turn: turn.rate,
     "servers' CPU, µs": lambda turn: turn.server_us,
@@ -85,7 +86,7 @@ class Report:
             ]
         if RATIOS_PLOT in self.plots():
             parts.append(f"![The ratios of throughput, with their ranges]({RATIOS_PLOT})")
-        if figures := self._figures(row for row in self._rows if row.kind not in (Kind.YCSB, Kind.SUSTAINED)):
+        if figures := self._figures(row for row in self._rows if self._has_details(row)):
             parts += [
                 _prose(
                     "These are the medians of each side. CPU time is for one operation. It and the resident memory "
@@ -94,6 +95,10 @@ class Report:
                 figures,
             ]
         return parts
+
+    def _has_details(self, row: Row) -> bool:
+        has_faults = any(turn.errors or turn.missing for turn in self._rows[row])
+        return row.name in DETAILED_ROWS or (has_faults and row.kind not in (Kind.YCSB, Kind.SUSTAINED))
 
     def _figures(self, rows: Iterable[Row]) -> str:
         lines = []

@@ -11,7 +11,7 @@ class Limits:
     """The most that a turn which counts may have of Turn.jit_percent and Turn.idle_percent."""
 
     jit_percent: float = 5
-    idle_percent: float = 10
+    idle_percent: float = 25
 
 
 @dataclass(frozen=True, kw_only=True)

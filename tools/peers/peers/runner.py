@@ -90,13 +90,16 @@ class Runner:
         self.failed.add(system)
         self._clusters.pop(system).stop()
 
+    def _may_warm_up(self, cluster: Cluster) -> bool:
+        return cluster.warm_up_seconds < cluster.system.warm_up_factor * self.method.warm_up_seconds
+
     def _warm_up(self, cluster: Cluster, rows: list[Row]) -> None:
         """The loads alternate, since a new kind of load makes the compilers discard code."""
-        while rows and cluster.warm_up_seconds < self.method.warm_up_seconds:
+        while rows and self._may_warm_up(cluster):
             turn = self._turn(cluster, rows[0], min(WARM_UP_SLICE_SECONDS, self.method.seconds))
             cluster.warm_up_seconds += max(turn.seconds, 1)
             rows = rows[1:] + (rows[:1] if turn.jit_percent > self.method.limits.jit_percent else [])
-            if not rows or cluster.warm_up_seconds >= self.method.warm_up_seconds:
+            if not rows or not self._may_warm_up(cluster):
                 state = "is not warm" if rows else "is warm"
                 say(f"{cluster.system.name} {state} after {cluster.warm_up_seconds:.0f} s")
                 self._settle(cluster)
@@ -117,7 +120,7 @@ class Runner:
                 if system in self._clusters and (turn := self._record(step, number, system))
             }
             cold = [system for system, turn in turns.items() if turn.jit_percent > self.method.limits.jit_percent]
-            can_warm = [each for each in cold if self._clusters[each].warm_up_seconds < self.method.warm_up_seconds]
+            can_warm = [each for each in cold if self._may_warm_up(self._clusters[each])]
             is_disturbed = any(turn.flaw(self.method.limits) for system, turn in turns.items() if system not in cold)
             wanted -= not can_warm and not is_disturbed
             if step.row.kind not in (Kind.YCSB, Kind.SUSTAINED):

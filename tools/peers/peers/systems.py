@@ -52,6 +52,7 @@ class System(ABC):
     sync: bool = True
     cores: int | None = None
     nodes: int = 3
+    warm_up_factor: int = 1
 
     @abstractmethod
     def version(self) -> str | None:
@@ -154,6 +155,8 @@ class Valkey(System):
 
 @dataclass(frozen=True, kw_only=True)
 class Cassandra(System):
+    warm_up_factor: int = 5
+
     def version(self) -> str | None:
         jar = self._jar("*cassandra-all-5*") or self._jar("apache-cassandra-5*")
         return jar.stem.rpartition("-")[2] if jar and self._java() else None

@@ -30,12 +30,12 @@ class RoundsTest(unittest.TestCase):
         self.assertEqual(ratio(*turns), Ratio(median=3, lowest=2, highest=10, rounds=3))
 
     def test_a_round_counts_at_the_limits(self) -> None:
-        self.assertIsNotNone(ratio(replace(log(1, 2), jit_percent=5, idle_percent=10), etcd(1, 1)))
+        self.assertIsNotNone(ratio(replace(log(1, 2), jit_percent=5, idle_percent=25), etcd(1, 1)))
 
     def test_a_flaw_of_either_side_spoils_a_round(self) -> None:
         def flawed(turn: Turn) -> list[Turn]:
             return [
-                *(replace(turn, jit_percent=5.1), replace(turn, idle_percent=10.1)),
+                *(replace(turn, jit_percent=5.1), replace(turn, idle_percent=25.1)),
                 *(replace(turn, errors=1), replace(turn, missing=1), replace(turn, operations=0)),
             ]
 
