@@ -108,7 +108,8 @@ class Report:
                 good = [turn for turn in turns if not turn.flaw(self._limits)]
                 medians = [_number(statistics.median(map(of, good))) if good else "–" for of in FIGURES.values()]
                 faults = f"{sum(turn.errors for turn in turns)} / {sum(turn.missing for turn in turns)}"
-                lines.append([row.title.removeprefix("p50 of a "), system, *medians, faults])
+                if good or faults != "0 / 0":
+                    lines.append([row.title.removeprefix("p50 of a "), system, *medians, faults])
         return _table(["load", "system", *FIGURES, "errors / missing"], lines) if lines else ""
 
     def _ycsb(self) -> list[str]:
