@@ -23,13 +23,21 @@ final class KillDrillTest {
                 System.getProperty("dotkv.drill.engines", "rocksdb,log").split(",", -1));
     }
 
+    /** Two of the nodes have two loops, shards and journals, whatever the machine has. */
+    private static void start(RunningNode node) {
+        int processors = node.name().equals("n1") ? 2 : 4;
+        node.through("env", "DOTKV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + processors)
+                .start();
+    }
+
     @ParameterizedTest
     @MethodSource("engines")
     void noAcknowledgedWriteIsLostAndARetryCountsOnce(String engine) {
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println(KILLS + " kills on the engine " + engine + " have -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
-        try (RunningCluster cluster = new RunningCluster("--engine", engine, "--memtable-mib", "1")) {
+        try (RunningCluster cluster =
+                new RunningCluster(NODES, KillDrillTest::start, "--engine", engine, "--memtable-mib", "1")) {
             Faults faults = new Faults(cluster.nodes(), random);
             List<Workload> workloads = DrillTest.workloads(faults);
             try (Clients clients = new Clients(workloads, random)) {
