@@ -73,8 +73,9 @@ final class IndexLoader {
         }
         return new EngineException(
                 "the index of its " + keys + " keys does not fit into memory. It needs about " + ((bytes >> 20) + 1)
-                        + " MiB: start the node with more --memory-mib, or with --block-cache-mib "
-                        + ((LogProvider.blockCacheBytesFor(bytes) >> 20) + 1),
+                        + " MiB: start the node with --block-cache-mib "
+                        + ((LogProvider.blockCacheBytesFor(bytes) >> 20) + 1)
+                        + ", and raise --memory-mib by as much if it is set",
                 cause);
     }
 }

@@ -145,7 +145,7 @@ public final class LogEngine implements Engine {
         String ofIndex = index.whyFull() == null
                 ? null
                 : "the index of the log engine is full; delete keys, add nodes, or restart the node with more "
-                        + "--memory-mib";
+                        + "--memory-mib, and more --block-cache-mib if that is set";
         if (!isDiskFull()) {
             return ofIndex;
         }

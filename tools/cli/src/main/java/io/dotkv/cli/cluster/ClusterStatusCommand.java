@@ -310,7 +310,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 .ifPresent(room -> console.out()
                         .println(report.node() + " has used up its " + DisplayText.size(room.getCapacityBytes())
                                 + " of memory for data, and refuses writes that add data. Delete keys, add nodes, "
-                                + "or restart it with more --memory-mib."));
+                                + "or restart it with more --memory-mib, and more --block-cache-mib if that is set."));
     }
 
     private void tellDamage(NodeReport report) {

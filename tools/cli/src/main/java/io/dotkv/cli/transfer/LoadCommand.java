@@ -99,7 +99,8 @@ public final class LoadCommand extends ConsoleCommand {
     @Option(
             names = "--failed",
             paramLabel = "FILE",
-            description = "Write every line that was not loaded to this file, so that it can be loaded again.")
+            description =
+                    "Write the lines that failed to this file, so that they can be loaded again. A load that stops early names the line to go on from.")
     private @Nullable Path failed;
 
     @Option(
