@@ -116,7 +116,7 @@ size_node() {
     dotkv_java+=(-XX:+UseTransparentHugePages)
   fi
   # What is freed goes back to the system: the heap after a collection, native memory every few seconds, large blocks at once.
-  dotkv_java+=(-XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:TrimNativeHeapInterval=10000)
+  dotkv_java+=(-XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000)
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2} MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-262144}
 }
 

@@ -46,13 +46,13 @@ public final class OwnMemory {
 
     /**
      * The serial collector leaves old garbage alone until the heap has its largest size. So a busy node is collected
-     * when its heap has grown by half.
+     * when its heap has grown by a quarter.
      *
      * @param collectedBytes the size of the heap after the last such collection
      * @param isIdle whether nothing has filled the heap lately
      */
     static boolean isWorthCollecting(MemoryUsage heap, long collectedBytes, boolean isIdle) {
-        long toleratedBytes = isIdle ? 0 : Math.max(heap.getInit(), collectedBytes) * 3 / 2;
+        long toleratedBytes = isIdle ? 0 : Math.max(heap.getInit(), collectedBytes) * 5 / 4;
         return heap.getCommitted() > Math.max(toleratedBytes, heap.getInit() + WORTH_BYTES);
     }
 

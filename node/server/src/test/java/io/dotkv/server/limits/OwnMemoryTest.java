@@ -11,12 +11,12 @@ class OwnMemoryTest {
     @CsvSource({
         "120, 0, true, false",
         "140, 300, true, true",
-        "140, 0, false, false",
-        "160, 0, false, true",
-        "290, 200, false, false",
-        "310, 200, false, true"
+        "130, 0, false, false",
+        "140, 0, false, true",
+        "240, 200, false, false",
+        "260, 200, false, true"
     })
-    void anIdleHeapIsCollectedOnceItHasGrownAndABusyOneWhenItHasGrownByHalf(
+    void anIdleHeapIsCollectedOnceItHasGrownAndABusyOneWhenItHasGrownByAQuarter(
             long mib, long collectedMib, boolean isIdle, boolean isCollected) {
         MemoryUsage heap = new MemoryUsage(100 << 20, 0, mib << 20, 400 << 20);
 
