@@ -45,6 +45,7 @@ public final class RocksEngine implements Engine {
     private final Path directory;
     private final DamageMark mark;
     private final NativeUse use = new NativeUse();
+    private final ProbeGate probes = new ProbeGate();
     private final CompactionWorker space;
     private final ReadOptions cachedOnly = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final ReadOptions fromDisk = new ReadOptions();
@@ -120,6 +121,15 @@ public final class RocksEngine implements Engine {
 
     @Override
     public byte @Nullable [] getCached(byte[] key) {
+        if (!probes.admits()) {
+            return NOT_CACHED;
+        }
+        byte[] value = probe(key);
+        probes.probed(!Engine.isNotCached(value));
+        return value;
+    }
+
+    private byte @Nullable [] probe(byte[] key) {
         // Unlike a get, this tells a miss without an exception.
         Holder<byte[]> found = new Holder<>();
         if (!call("read", () -> db.keyMayExist(cachedOnly, key, found))) {

@@ -24,7 +24,10 @@ public interface Engine extends View, AutoCloseable {
         return List.of();
     }
 
-    /** Like {@link #get}, but never reads the disk: answers {@link #NOT_CACHED}, the very array, instead. */
+    /**
+     * Like {@link #get}, but never reads the disk: answers {@link #NOT_CACHED}, the very array, instead. An engine may
+     * also answer so when a look into its cache is not worth the time.
+     */
     byte @Nullable [] getCached(byte[] key);
 
     /** Whether an answer of {@link #getCached} is {@link #NOT_CACHED}. */
