@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,30 @@ final class EnginesInUseTest {
             node.start().awaitServing();
             assertThat(values(node, "kept")).isEmpty();
             assertThat(node.logLines()).anyMatch(line -> line.contains("the data of its last process is lost"));
+        }
+    }
+
+    @Test
+    void aLogWhoseIndexIsFullRefusesWritesUntilItGetsMoreMemory(@TempDir Path folder) {
+        IntFunction<String> longKey = number -> number + "k".repeat(1000);
+        try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder, "--engine=log")) {
+            node.startWith("--block-cache-mib=8", "--memtable-mib=8").awaitServing();
+            Calls.answered("a put", () -> Calls.put(node, "kept", "apples"));
+            assertThatThrownBy(() -> {
+                        for (int number = 0; number < 20_000; number++) {
+                            Calls.put(node, longKey.apply(number), "v");
+                        }
+                    })
+                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "the storage is full");
+            assertThat(values(node, "kept")).containsExactly("apples");
+            Calls.command(node.endpoint(), "delete", longKey.apply(0));
+
+            node.kill();
+            node.startWith("--block-cache-mib=64", "--memtable-mib=8").awaitServing();
+
+            Calls.answered("a put with more memory", () -> Calls.put(node, "new", "pears"));
+            assertThat(values(node, longKey.apply(0))).isEmpty();
+            assertThat(values(node, longKey.apply(1))).containsExactly("v");
         }
     }
 
