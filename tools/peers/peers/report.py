@@ -13,6 +13,7 @@ from peers.rows import ROWS, Kind, Row
 BEGIN, END = "<!-- begin of what make bench-peers writes -->", "<!-- end of what make bench-peers writes -->"
 RATIOS_PLOT, MINUTES_PLOT = "plots/peers.svg", "plots/sustained.svg"
 REFERENCE_MINUTE = 5
+STRETCH_MINUTES = 5
 DETAILED_ROWS = ("put", "get")
 FIGURES: dict[str, Callable[[Turn], float]] = {
     "operations per second": lambda turn: turn.rate,
@@ -131,24 +132,32 @@ class Report:
         }
 
     def _sustained(self) -> list[str]:
-        lines = []
-        for engine, turns in self._minutes().items():
-            settled = turns[min(REFERENCE_MINUTE, len(turns)) - 1 :]
-            first = max(settled[0].rate, 1)
-            tails = [turn.p999_us / max(turn.p50_us, 1) for turn in settled]
-            shares = f"{settled[-1].rate / first:.2f} / {min(turn.rate for turn in settled) / first:.2f}"
-            tail = f"{statistics.median(tails):.1f} / {max(tails):.1f}"
-            errors = str(sum(turn.errors for turn in turns))
-            lines.append([f"`{engine}`", str(len(turns)), _number(settled[0].rate), shares, tail, errors])
-        head = [
-            "engine",
-            "minutes",
-            f"puts per second in minute {REFERENCE_MINUTE}",
-            "last / slowest minute against it",
-        ]
-        head += ["p99.9 against p50 since then, median / worst minute", "errors"]
+        lines = [[f"`{engine}`", *_course(turns)] for engine, turns in self._minutes().items()]
+        introduction = (
+            f"The beginning is the median of {STRETCH_MINUTES} minutes from minute {REFERENCE_MINUTE} on, and the end "
+            f"that of the last {STRETCH_MINUTES}. The client's work for a put is constant, so the servers' CPU time "
+            "as a multiple of the client's leaves out changes of the machine's speed."
+        )
+        head = ["engine", "minutes", "puts per second, beginning", "end / slowest minute against it"]
+        head += ["servers' CPU by the client's, beginning / end", "p99.9 by p50, median / worst minute", "errors"]
         plot = f"![Puts per second in each minute]({MINUTES_PLOT})"
-        return ["### Sustained puts", _table(head, lines), plot] if lines else []
+        return ["### Sustained puts", _prose(introduction), _table(head, lines), plot] if lines else []
+
+
+def _course(minutes: Sequence[Turn]) -> list[str]:
+    settled = minutes[min(REFERENCE_MINUTE, len(minutes)) - 1 :]
+    stretches = settled[:STRETCH_MINUTES], settled[-STRETCH_MINUTES:]
+    first, last = (max(statistics.median(turn.rate for turn in each), 1) for each in stretches)
+    costs = (statistics.median(turn.server_us / max(turn.client_us, 0.1) for turn in each) for each in stretches)
+    tails = [turn.p999_us / max(turn.p50_us, 1) for turn in settled]
+    return [
+        str(len(minutes)),
+        _number(first),
+        f"{last / first:.2f} / {min(turn.rate for turn in settled) / first:.2f}",
+        " / ".join(f"{cost:.1f}" for cost in costs),
+        f"{statistics.median(tails):.1f} / {max(tails):.1f}",
+        str(sum(turn.errors for turn in minutes)),
+    ]
 
 
 def replace_section(page: str, section: str) -> str:

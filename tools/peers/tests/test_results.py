@@ -76,10 +76,12 @@ class ReportTest(unittest.TestCase):
         turns = replace(log(1, 9), row="one-put", p50_us=100), replace(etcd(1, 1), row="one-put", p50_us=400)
         self.assertIn("| etcd | **0.25**", Report(turns, LIMITS).markdown())
 
-    def test_sustained_puts_are_compared_with_their_fifth_minute(self) -> None:
-        rates = [1, 1, 1, 1, 100, 50, 90]
+    def test_sustained_puts_are_compared_by_medians_from_their_fifth_minute_on(self) -> None:
+        rates = [1, 1, 1, 1, 120, 100, 100, 80, 100, 50, 90, 90, 200, 90]
         turns = [replace(log(n, rate), row="sustained", p50_us=10, p999_us=10 * n) for n, rate in enumerate(rates, 1)]
-        self.assertIn("| `log` | 7 | 100 | 0.90 / 0.50 | 6.0 / 7.0 | 0 |", Report(turns, LIMITS).markdown())
+        turns = [replace(turn, server_cpu_seconds=turn.round, client_cpu_seconds=2) for turn in turns]
+        text = Report(turns, LIMITS).markdown()
+        self.assertIn("| `log` | 14 | 100 | 0.90 / 0.50 | 3.5 / 6.0 | 9.5 / 14.0 | 0 |", text)
 
     def test_the_plots_are_well_formed_and_linked(self) -> None:
         result = Report([log(1, 30), etcd(1, 1), replace(log(1, 5), row="sustained", against={})], LIMITS)
