@@ -1,5 +1,6 @@
 """The stores that are compared: whether each is installed, and the commands that start it on 127.0.0.1."""
 
+import functools
 import hashlib
 import os
 import shutil
@@ -74,9 +75,9 @@ class Build(System):
     home: Path
 
     def version(self) -> str | None:
-        for jar in (self.home / "lib/dotkv.jar", self.home / "node-launcher/target/dotkv/lib/dotkv.jar"):
-            if jar.is_file():
-                return hashlib.sha256(jar.read_bytes()).hexdigest()[:8]
+        for distribution in (self.home, self.home / "node-launcher/target/dotkv"):
+            if (distribution / "lib/dotkv.jar").is_file():
+                return _checksum(distribution)
         return None
 
     def protocol(self, of_dotkv: str) -> str:
@@ -202,6 +203,16 @@ class Cassandra(System):
         home = os.environ.get("CASSANDRA_JAVA_HOME")
         found = Path(home).glob("bin/java") if home else Path("/usr/lib/jvm").glob("*-17-*/bin/java")
         return min(found, default=None)
+
+
+@functools.cache
+def _checksum(distribution: Path) -> str:
+    """Of all jars, and of the scripts that choose Java's options."""
+    digest = hashlib.sha256()
+    for pattern in ("lib/*.jar", "bin/*", "libexec/*"):
+        for file in sorted(distribution.glob(pattern)):
+            digest.update(file.read_bytes())
+    return digest.hexdigest()[:8]
 
 
 def _version(program: str, label: str) -> str | None:

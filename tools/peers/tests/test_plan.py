@@ -1,11 +1,13 @@
 """Which systems the rows need, and in which order."""
 
 import itertools
+import tempfile
 import unittest
 from pathlib import Path
 
 from peers import rows
 from peers.rows import Selection
+from peers.systems import Data, DotKv
 
 EVERYTHING = Selection(Path("build"), ["rocksdb", "log"], rows.PEERS, 100_000)
 
@@ -35,3 +37,14 @@ class PlanTest(unittest.TestCase):
         commands = [system.commands([1, 2, 3], Path("data"))[0] for system in step.systems()]
         self.assertEqual([command[0] for command in commands], ["new/bin/dotkv", "old/bin/dotkv"])
         self.assertEqual(commands[0][1:], commands[1][1:])
+
+    def test_builds_differ_if_any_of_their_jars_does(self) -> None:
+        versions = []
+        for code in ("old", "old", "new"):
+            home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+            (home / "lib").mkdir()
+            (home / "lib/dotkv.jar").write_text("only a manifest")
+            (home / "lib/kernel.jar").write_text(code)
+            versions.append(DotKv(name="DotKV", data=Data(10), home=home, engine="log").version())
+        self.assertEqual(versions[0], versions[1])
+        self.assertNotEqual(versions[0], versions[2])
