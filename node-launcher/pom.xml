@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.dotkv</groupId>
     <artifactId>dotkv</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>node-launcher</artifactId>
   <description>The dotkv program: reads options and composes the layers</description>
