@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.rpc.ErrorInfo;
-import io.dotkv.client.Channels;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;

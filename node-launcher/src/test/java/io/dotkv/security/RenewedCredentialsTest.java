@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.Client;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Renewable;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.internal.Renewable;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.types.Content;

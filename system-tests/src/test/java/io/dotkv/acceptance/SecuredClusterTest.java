@@ -2,11 +2,11 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
-import io.dotkv.client.RetryDecision;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.RetryDecision;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;

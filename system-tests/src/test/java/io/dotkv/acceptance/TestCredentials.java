@@ -2,9 +2,9 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.Channels;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.launcher.Run;
 import io.dotkv.tls.CertificateName;
 import io.dotkv.tls.TlsFiles;

@@ -4,7 +4,7 @@ import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.process.Child;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.cli.api.process.Readiness;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.kernel.system.PrivateFiles;
 import java.io.IOException;
 import java.io.PrintStream;

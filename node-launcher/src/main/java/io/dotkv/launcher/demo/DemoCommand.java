@@ -7,7 +7,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.process.Program;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.dotkv.launcher.demo;
 
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

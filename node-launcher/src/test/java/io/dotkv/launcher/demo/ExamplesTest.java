@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.launcher.DotkvCommandLine;
 import io.dotkv.proto.replication.v1.Replication;
 import java.nio.file.Path;

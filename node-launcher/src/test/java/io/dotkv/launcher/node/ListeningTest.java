@@ -3,8 +3,8 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.dotkv.client.Channels;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.CallObservers;

@@ -5,7 +5,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
-import io.dotkv.client.Channels;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.PipelineRequest;

@@ -1,10 +1,10 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.Channels;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
-import io.dotkv.client.Route;
-import io.dotkv.client.StrictRoute;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.Route;
+import io.dotkv.client.internal.StrictRoute;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.grpc.Channel;
 import java.time.Duration;

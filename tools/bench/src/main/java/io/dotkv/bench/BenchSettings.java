@@ -1,6 +1,6 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.Route;
+import io.dotkv.client.internal.Route;
 import io.dotkv.proto.replication.v1.Consistency;
 import java.time.Duration;
 

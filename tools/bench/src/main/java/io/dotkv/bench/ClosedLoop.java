@@ -1,9 +1,9 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.LoadSpread;
-import io.dotkv.client.RetryDecision;
-import io.dotkv.client.Route;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.LoadSpread;
+import io.dotkv.client.internal.RetryDecision;
+import io.dotkv.client.internal.Route;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.proto.replication.v1.Presence;

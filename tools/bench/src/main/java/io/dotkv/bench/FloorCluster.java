@@ -3,7 +3,7 @@ package io.dotkv.bench;
 import io.dotkv.cli.api.process.Child;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.cli.api.process.Readiness;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,7 +1,7 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.Channels;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.client.call.Endpoint;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;

@@ -1,7 +1,7 @@
 package io.dotkv.bench;
 
 import io.dotkv.cli.api.process.ParentWatch;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -2,9 +2,9 @@ package io.dotkv.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
-import io.dotkv.client.Route;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.Route;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.proto.replication.v1.Consistency;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.dotkv.cli.api;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Renewable;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.internal.Renewable;
 import io.dotkv.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;

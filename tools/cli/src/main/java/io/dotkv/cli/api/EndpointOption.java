@@ -2,7 +2,7 @@ package io.dotkv.cli.api;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.call.Endpoint;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;

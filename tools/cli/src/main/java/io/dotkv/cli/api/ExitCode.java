@@ -1,6 +1,6 @@
 package io.dotkv.cli.api;
 
-import io.dotkv.client.RetryDecision;
+import io.dotkv.client.internal.RetryDecision;
 
 /** The exit codes of commands. The numbers are part of the interface and do not change. */
 public final class ExitCode {

@@ -3,7 +3,7 @@ package io.dotkv.cli.backup;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.format.Progress;
-import io.dotkv.client.CallFailed;
+import io.dotkv.client.internal.CallFailed;
 import java.util.concurrent.TimeUnit;
 
 /** Shows the progress of a backup or restore. Any thread. */

@@ -1,7 +1,7 @@
 package io.dotkv.cli.backup;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.client.CallFailed;
+import io.dotkv.client.internal.CallFailed;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;

@@ -2,9 +2,9 @@ package io.dotkv.cli.backup;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.RateLimiter;
-import io.dotkv.client.Attempts;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.Attempts;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.RecordBackupRequest;
 import io.grpc.MethodDescriptor;

@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
-import io.dotkv.client.CallFailed;
+import io.dotkv.client.internal.CallFailed;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;

@@ -2,9 +2,9 @@ package io.dotkv.cli.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
-import io.dotkv.client.Attempts;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.Attempts;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.PartitionManifest;

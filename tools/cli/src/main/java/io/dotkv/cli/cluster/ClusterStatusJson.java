@@ -2,7 +2,7 @@ package io.dotkv.cli.cluster;
 
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.security.SecurityReport;
-import io.dotkv.client.NodeReport;
+import io.dotkv.client.internal.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.storage.v1.DescribeResponse;

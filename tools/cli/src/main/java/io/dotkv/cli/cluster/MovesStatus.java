@@ -2,9 +2,9 @@ package io.dotkv.cli.cluster;
 
 import com.google.common.collect.Maps;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
-import io.dotkv.client.ClusterSurvey;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.internal.ClusterSurvey;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;

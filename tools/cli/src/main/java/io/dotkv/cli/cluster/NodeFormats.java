@@ -1,6 +1,6 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.client.NodeReport;
+import io.dotkv.client.internal.NodeReport;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.client.NodeReport;
+import io.dotkv.client.internal.NodeReport;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.storage.v1.DescribeResponse;

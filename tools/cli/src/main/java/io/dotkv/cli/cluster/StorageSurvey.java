@@ -1,7 +1,7 @@
 package io.dotkv.cli.cluster;
 
 import com.google.common.collect.Maps;
-import io.dotkv.client.ClusterSurvey;
+import io.dotkv.client.internal.ClusterSurvey;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.PartitionReplicas;
 import io.dotkv.proto.storage.v1.GetUsageRequest;

@@ -1,6 +1,6 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.client.NodeReport;
+import io.dotkv.client.internal.NodeReport;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;

@@ -2,7 +2,7 @@ package io.dotkv.cli.cluster;
 
 import com.google.common.collect.SortedSetMultimap;
 import com.google.common.collect.TreeMultimap;
-import io.dotkv.client.NodeReport;
+import io.dotkv.client.internal.NodeReport;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import java.util.ArrayList;
 import java.util.List;

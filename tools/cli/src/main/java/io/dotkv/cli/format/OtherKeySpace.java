@@ -2,9 +2,9 @@ package io.dotkv.cli.format;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.proto.replication.v1.Presence;
 import io.dotkv.proto.replication.v1.ReadRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;

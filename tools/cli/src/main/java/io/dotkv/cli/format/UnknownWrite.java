@@ -1,6 +1,6 @@
 package io.dotkv.cli.format;
 
-import io.dotkv.client.CallFailed;
+import io.dotkv.client.internal.CallFailed;
 
 /** A write with an unknown outcome, with the command that resolves it. */
 public final class UnknownWrite extends Exception {

@@ -4,7 +4,7 @@ import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.replication.v1.Consistency;
 import picocli.CommandLine.Mixin;
 

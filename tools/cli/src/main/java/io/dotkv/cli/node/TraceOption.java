@@ -1,7 +1,7 @@
 package io.dotkv.cli.node;
 
 import io.dotkv.cli.api.Console;
-import io.dotkv.client.CallTraces;
+import io.dotkv.client.internal.CallTraces;
 import java.util.function.IntSupplier;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

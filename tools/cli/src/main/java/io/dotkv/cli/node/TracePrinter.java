@@ -2,7 +2,7 @@ package io.dotkv.cli.node;
 
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.Table;
-import io.dotkv.client.CallTraces;
+import io.dotkv.client.internal.CallTraces;
 import io.dotkv.proto.node.v1.TraceSpan;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.dotkv.cli.option;
 
 import io.dotkv.cli.api.CredentialOptions;
 import io.dotkv.cli.api.EndpointOption;
-import io.dotkv.client.Client;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;

@@ -1,9 +1,9 @@
 package io.dotkv.cli.option;
 
 import io.dotkv.cli.format.UnknownWrite;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
-import io.dotkv.client.RetryDecision;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.internal.RetryDecision;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.UUID;

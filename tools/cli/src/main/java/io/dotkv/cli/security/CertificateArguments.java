@@ -3,8 +3,8 @@ package io.dotkv.cli.security;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.tls.CertificateChain;
 import io.dotkv.tls.DeniedException;

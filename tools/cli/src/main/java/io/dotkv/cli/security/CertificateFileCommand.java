@@ -10,7 +10,7 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.CallFailed;
+import io.dotkv.client.internal.CallFailed;
 import io.dotkv.tls.CertificateName;
 import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.TlsFiles;

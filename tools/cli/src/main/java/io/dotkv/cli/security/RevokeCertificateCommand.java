@@ -2,8 +2,8 @@ package io.dotkv.cli.security;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.UpdatePolicyRequest;

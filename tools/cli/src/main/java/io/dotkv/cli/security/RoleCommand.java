@@ -2,8 +2,8 @@ package io.dotkv.cli.security;
 
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.User;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.security.v1.Change;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

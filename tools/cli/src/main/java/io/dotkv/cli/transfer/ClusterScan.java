@@ -2,9 +2,9 @@ package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Channels;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Channels;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Entry;
 import io.dotkv.proto.replication.v1.Form;

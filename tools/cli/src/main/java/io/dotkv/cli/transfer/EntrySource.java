@@ -1,6 +1,6 @@
 package io.dotkv.cli.transfer;
 
-import io.dotkv.client.CallFailed;
+import io.dotkv.client.internal.CallFailed;
 import java.util.List;
 
 /** Keys with what is under them, in byte order of the key, a page at a time. */

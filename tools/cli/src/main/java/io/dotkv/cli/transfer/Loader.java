@@ -1,9 +1,9 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.client.LoadSpread;
-import io.dotkv.client.RetryDecision;
-import io.dotkv.client.Route;
+import io.dotkv.client.internal.LoadSpread;
+import io.dotkv.client.internal.RetryDecision;
+import io.dotkv.client.internal.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.dotkv.cli.transfer;
 
 import com.google.common.collect.Comparators;
-import io.dotkv.client.Attempts;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.RetryPolicy;
-import io.dotkv.client.Route;
+import io.dotkv.client.internal.Attempts;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.RetryPolicy;
+import io.dotkv.client.internal.Route;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
 import java.time.Duration;

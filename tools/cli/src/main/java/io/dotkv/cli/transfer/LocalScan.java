@@ -1,8 +1,8 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.HybridTime;

@@ -2,8 +2,8 @@ package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
 import io.dotkv.proto.strict.v1.Entry;
 import io.dotkv.proto.strict.v1.ScanRequest;
 import io.dotkv.proto.strict.v1.ScanResponse;

@@ -1,9 +1,9 @@
 package io.dotkv.cli.api.process;
 
-import io.dotkv.client.CallFailed;
-import io.dotkv.client.Client;
-import io.dotkv.client.Credentials;
-import io.dotkv.client.Endpoint;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.Client;
+import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Endpoint;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;

@@ -1,0 +1,94 @@
+package io.dotkv.client.internal;
+
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Which failures a call outlasts, by the kind of call. All rules of retrying stand here; {@link Attempts} applies them.
+ *
+ * <p>Every attempt sends the same request, and so the same request id. That makes all attempts of a write one write.
+ */
+public enum RetryPolicy {
+    /** Each endpoint once. A write goes on only if it was surely not applied. */
+    ONCE,
+    /** Rounds of {@link #ONCE}, also after an unknown outcome. Each round begins at the first endpoint. */
+    UNTIL_KNOWN,
+    /** {@link #ONCE} for the keys of a batch. */
+    BATCH,
+    /** Rounds of {@link #BATCH}, in which a key with an unknown outcome goes on to the next endpoint too. */
+    BATCH_UNTIL_KNOWN,
+    /** A call of a backup or restore. */
+    TRANSFER,
+    /** A watch that has not begun tries each endpoint once, so that a wrong one is reported. */
+    WATCH_START,
+    /** A watch that has begun. */
+    WATCH,
+    /** The renewal of a lease. */
+    LEASE,
+    /** One of many operations in flight. Its pauses are random, and as long as the node asks for. */
+    LOAD;
+
+    /** Whether the call goes on to the next endpoint, as long as one has not been tried. */
+    boolean passesOver(CallFailed failure) {
+        return switch (this) {
+            case ONCE, UNTIL_KNOWN -> failure.mayGoElsewhere();
+            // What did not fit beside the answers to other keys can fit without them.
+            case BATCH -> failure.mayGoElsewhere() || failure.reason().equals("ANSWER_TOO_LARGE");
+            case BATCH_UNTIL_KNOWN -> BATCH.passesOver(failure) || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
+            case TRANSFER -> failure.isNotOffered();
+            case WATCH_START -> failure.verdict() != RetryDecision.REFUSED;
+            case WATCH, LEASE, LOAD -> false;
+        };
+    }
+
+    /** Whether the call is made again after a pause, as long as it has time. */
+    boolean repeats(CallFailed failure) {
+        boolean isRefused = failure.verdict() == RetryDecision.REFUSED;
+        return switch (this) {
+            case ONCE, BATCH, WATCH_START -> false;
+            case UNTIL_KNOWN -> !isRefused && failure.verdict() != RetryDecision.INTERNAL;
+            case BATCH_UNTIL_KNOWN -> passesOver(failure);
+            case TRANSFER, WATCH -> !isRefused || failure.reason().equals("NO_CLUSTER");
+            case LEASE -> !failure.isOfEndedLease();
+            // A key that is full stays so. Any other precondition is a cluster that has not formed yet.
+            case LOAD ->
+                !isRefused
+                        || (failure.code() == Status.Code.FAILED_PRECONDITION
+                                && !failure.reason().equals("CHANGE_IMPOSSIBLE"));
+        };
+    }
+
+    /**
+     * Whether the endpoints take turns, in place of rounds. Such a call runs long: it stays with an endpoint that
+     * works, pauses after each failure, and counts its time from the first one.
+     */
+    boolean takesTurns() {
+        return this == TRANSFER || this == WATCH_START || this == WATCH;
+    }
+
+    /** The pause that follows so many earlier ones. */
+    Duration pause(int earlier, CallFailed failure) {
+        return Duration.ofMillis(
+                switch (this) {
+                    case ONCE, BATCH, WATCH_START -> 0;
+                    case UNTIL_KNOWN -> doubled(50, earlier);
+                    case BATCH_UNTIL_KNOWN -> 200;
+                    case TRANSFER -> 250;
+                    case WATCH -> 500;
+                    case LEASE -> 100;
+                    case LOAD ->
+                        Math.max(
+                                failure.retryAfter().map(Duration::toMillis).orElse(0L),
+                                halfToAllOf(doubled(25, earlier)));
+                });
+    }
+
+    private static long doubled(long firstMillis, int times) {
+        return Math.min(1_000, firstMillis << Math.min(times, 10));
+    }
+
+    private static long halfToAllOf(long millis) {
+        return ThreadLocalRandom.current().nextLong(millis / 2, millis + 1);
+    }
+}
