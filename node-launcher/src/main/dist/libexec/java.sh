@@ -19,9 +19,10 @@ takes() {
   [ "${major:-0}" -ge 25 ]
 }
 
+# The distribution's own Java comes first: the class cache fits no other.
 find_java() {
   local candidate line resolved
-  for candidate in "${JAVA_HOME:-}" "$home/jre" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
+  for candidate in "$home/jre" "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
     "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* {,"${HOME:-}"}/Library/Java/JavaVirtualMachines/*/Contents/Home \
     {/opt/homebrew,/usr/local,/home/linuxbrew/.linuxbrew}/opt/openjdk*/libexec{,/openjdk.jdk/Contents/Home}; do
     if [ -n "$candidate" ] && takes "$candidate"; then return; fi

@@ -23,7 +23,6 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -31,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dotkv",
         description = "A leaderless, replicated, partitioned key-value database.",
-        versionProvider = Dotkv.Version.class,
+        versionProvider = Version.class,
         footer = "%nTry it:  dotkv demo  starts three nodes on this machine and says what to do with them.")
 public final class Dotkv implements Runnable {
     private static final List<Class<?>> COMMANDS = ImmutableList.<Class<?>>builder()
@@ -127,24 +126,15 @@ public final class Dotkv implements Runnable {
         throw new UsageException("missing command");
     }
 
-    /** Which version this is, from the jar. */
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            String version = Dotkv.class.getPackage().getImplementationVersion();
-            return new String[] {"dotkv " + (version == null ? "(not from a jar)" : version)};
-        }
-    }
-
     /** {@code dotkv version}. */
-    @Command(name = "version", description = "Prints the version.")
+    @Command(name = "version", description = "Prints the version and the commit.")
     static final class VersionCommand implements Runnable {
         @Spec
         private CommandSpec command = CommandSpec.create();
 
         @Override
         public void run() {
-            command.commandLine().getOut().println(new Version().getVersion()[0]);
+            command.commandLine().getOut().println(Version.build());
         }
     }
 }
