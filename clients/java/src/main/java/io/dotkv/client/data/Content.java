@@ -1,0 +1,73 @@
+package io.dotkv.client.data;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Everything under a key or in a field of a map. A type that is not there has its initial value, such as 0 or an empty
+ * set.
+ *
+ * @param <V> the type of values and elements
+ * @param types the types that are there
+ * @param register the plain values of a key, or the multi-value register of a field; newest first
+ * @param lastWrite the value of the last-writer-wins register
+ * @param counter the sum of the counter, limited to the range of {@code long}
+ * @param set the add-wins set: the elements that are UTF-8 in byte order, then the others in byte order
+ * @param removeWinsSet the remove-wins set, in the same order
+ * @param map the fields of the map that are not empty, by name
+ * @param expiries the parts that expire; the fields of the map have their own
+ */
+public record Content<V>(
+        Set<DataType> types,
+        List<V> register,
+        Optional<V> lastWrite,
+        long counter,
+        Set<V> set,
+        Set<V> removeWinsSet,
+        Map<String, Content<V>> map,
+        List<Expiry<V>> expiries) {
+
+    /**
+     * When one part expires.
+     *
+     * @param <V> the type of elements
+     * @param type the type of the part
+     * @param element which element, if the part is in a set
+     * @param position the index of the value, if the part is in a multi-value register; otherwise 0
+     * @param expiresAt from then on the part is not returned; of a counter, the time of its last share
+     */
+    public record Expiry<V>(DataType type, Optional<V> element, int position, Instant expiresAt) {}
+
+    /** The content of a key or field that has nothing. */
+    public static <V> Content<V> empty() {
+        return new Content<>(Set.of(), List.of(), Optional.empty(), 0, Set.of(), Set.of(), Map.of(), List.of());
+    }
+
+    /** Whether no type is there. */
+    public boolean isEmpty() {
+        return types.isEmpty();
+    }
+
+    /** Whether this type is there. That tells a counter at 0 from none. */
+    public boolean has(DataType type) {
+        return types.contains(type);
+    }
+
+    /** Whether the enable-wins flag is on. It is initially off. */
+    public boolean flag() {
+        return has(DataType.FLAG);
+    }
+
+    /** Whether the disable-wins flag is on. It is initially on. */
+    public boolean disableWinsFlag() {
+        return !has(DataType.DISABLE_WINS_FLAG);
+    }
+
+    /** The content of a field of the map, which is empty if there is no such field. */
+    public Content<V> field(String name) {
+        return map.getOrDefault(name, empty());
+    }
+}
