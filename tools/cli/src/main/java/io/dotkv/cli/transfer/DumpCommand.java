@@ -10,6 +10,8 @@ import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
+import io.dotkv.cli.transfer.csv.BadCsv;
+import io.dotkv.cli.transfer.csv.CsvWriter;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.Client;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Option;
             "jsonl holds everything: counters, sets, flags, maps and siblings.",
             "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
                     + "tab in the key, a line break anywhere) is skipped, counted and reported.",
+            "csv holds one plain value of each key, as text below the header key,value. Other types, siblings,"
+                    + " binary data and expiries are left out, counted and reported.",
             "Pages are read one after the other and are not one consistent snapshot.",
             "Strict keys are written only with --strict, without their versions. Load them with --strict."
         },
@@ -45,7 +49,10 @@ public final class DumpCommand extends ConsoleCommand {
     enum Siblings {
         /** The newest value. */
         NEWEST,
-        /** All values. With tsv each on a line of its own, the newest last: the last is the one that a load keeps. */
+        /**
+         * All values. With tsv and csv each on a line of its own, the newest last: the last is the one that a load
+         * keeps.
+         */
         ALL;
 
         @Override
@@ -61,18 +68,22 @@ public final class DumpCommand extends ConsoleCommand {
     private long conflicts;
     private long typed;
     private long unwritable;
+    private long expiring;
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
             description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private Format format = Format.JSONL;
+    private FileFormat format = FileFormat.JSONL;
+
+    @Mixin
+    private CsvWriter csv = new CsvWriter();
 
     @Option(
             names = "--siblings",
             paramLabel = "WHICH",
             description =
-                    "Which siblings to write: ${COMPLETION-CANDIDATES}. Default: all with jsonl, newest with tsv.")
+                    "Which siblings to write: ${COMPLETION-CANDIDATES}. Default: all with jsonl, otherwise newest.")
     private @Nullable Siblings siblings;
 
     @Mixin
@@ -101,6 +112,9 @@ public final class DumpCommand extends ConsoleCommand {
     @Override
     public Integer call() throws CallFailed, IOException {
         refuse(pageSize < 1 || pageSize > MAX_PAGE_SIZE, "--page-size is 1 to " + MAX_PAGE_SIZE + ", not " + pageSize);
+        refuse(
+                csv.isGiven() && format != FileFormat.CSV,
+                "--delimiter, --no-header, --bom and --verbatim need --format csv");
         if (!console.bytes().lockFile()) {
             console.say(
                     "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
@@ -108,8 +122,12 @@ public final class DumpCommand extends ConsoleCommand {
         }
         try (Client client = local ? options.openOne(options.only("--local looks at one node")) : options.open()) {
             EntrySource source = source(client);
-            while (source.hasNext()) {
-                for (DumpEntry entry : source.nextPage()) {
+            for (boolean isFirst = true; source.hasNext(); isFirst = false) {
+                List<DumpEntry> page = source.nextPage();
+                if (isFirst && format == FileFormat.CSV) {
+                    console.data().writeBytes(csv.head());
+                }
+                for (DumpEntry entry : page) {
                     entries++;
                     write(entry);
                 }
@@ -136,7 +154,8 @@ public final class DumpCommand extends ConsoleCommand {
         conflicts += conflict ? 1 : 0;
         switch (format) {
             case JSONL -> line(conflict && siblings == Siblings.NEWEST ? entry.newest() : entry);
-            case TSV -> {
+            case TSV, CSV -> {
+                expiring += entry.hasExpiringValue() ? 1 : 0;
                 typed += entry.hasTypes() ? 1 : 0;
                 List<ByteString> values = entry.plainValues();
                 int written = siblings == Siblings.ALL ? values.size() : Math.min(1, values.size());
@@ -149,31 +168,46 @@ public final class DumpCommand extends ConsoleCommand {
 
     private void line(DumpEntry entry) throws IOException {
         try {
-            format.write(entry).writeTo(console.data());
+            if (format == FileFormat.CSV) {
+                console.data()
+                        .writeBytes(csv.row(
+                                entry.key().toByteArray(),
+                                entry.plainValues().getFirst().toByteArray()));
+            } else {
+                format.ofLines().write(entry).writeTo(console.data());
+            }
             console.data().write('\n');
-        } catch (BadLine cannot) {
+        } catch (BadLine | BadCsv cannot) {
             unwritable++;
             if (unwritable <= SHOWN) {
-                console.say(DisplayText.text(entry.key()) + " was skipped: " + cannot.why() + ".");
+                console.say(DisplayText.text(entry.key()) + " was skipped: " + cannot.getMessage() + ".");
             }
         }
     }
 
     /** Says what was left out. What was asked for is no failure. */
     private int finish() {
-        boolean all = siblings == Siblings.ALL || (siblings == null && format == Format.JSONL);
+        boolean all = siblings == Siblings.ALL || (siblings == null && format == FileFormat.JSONL);
         if (conflicts > 0) {
             console.say(DisplayText.count(conflicts, "key has", "keys have") + " several values, written concurrently; "
                     + (all ? "all were written." : "the newest was written; --siblings all writes each."));
         }
         if (typed > 0) {
             console.say(DisplayText.count(typed, "key has", "keys have")
-                    + " counters, sets, flags or maps, which were skipped: tsv has plain values only.");
+                    + " counters, sets, flags or maps, which were skipped: " + format + " has plain values only.");
         }
+        if (expiring > 0) {
+            console.say(DisplayText.count(expiring, "key has", "keys have") + " an expiry, which " + format
+                    + " cannot hold: after a load, the values would stay for ever.");
+        }
+        csv.notices().forEach(console::say);
         if (unwritable > 0) {
             console.say(DisplayText.count(unwritable, "entry", "entries") + " skipped.");
         }
-        boolean complete = typed == 0 && unwritable == 0 && (conflicts == 0 || siblings != null || all);
+        boolean complete = typed == 0
+                && (expiring == 0 || format != FileFormat.CSV)
+                && unwritable == 0
+                && (conflicts == 0 || siblings != null || all);
         if (!complete) {
             console.say("--format jsonl holds everything.");
         }

@@ -64,6 +64,11 @@ public record DumpEntry(ByteString key, Content content) {
         return times;
     }
 
+    /** Whether a plain value expires. */
+    boolean hasExpiringValue() {
+        return content.getExpiriesList().stream().anyMatch(expiry -> expiry.getType() == DataType.REGISTER);
+    }
+
     /** Whether there are counters, sets, flags, registers or maps. */
     public boolean hasTypes() {
         return !content.toBuilder().clearRegister().clearExpiries().build().equals(Content.getDefaultInstance());

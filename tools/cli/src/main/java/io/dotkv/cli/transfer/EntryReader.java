@@ -1,13 +1,16 @@
 package io.dotkv.cli.transfer;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads the entries on the lines of one input, and warns of what may be meant otherwise. Not thread-safe. */
-final class EntryReader {
+final class EntryReader implements EntryInput {
     private static final ByteString RETURN = ByteString.copyFromUtf8("\r");
 
+    private final Lines lines;
     private final Format format;
     private final boolean keepsReturns;
     private final Consumer<String> warn;
@@ -15,15 +18,25 @@ final class EntryReader {
     private boolean toldReturn;
 
     /** @param keepsReturns whether a carriage return at the end of a line of tsv belongs to the value */
-    EntryReader(Format format, boolean keepsReturns, Consumer<String> warn) {
+    EntryReader(InputStream in, Format format, boolean keepsReturns, Consumer<String> warn) {
+        this.lines = new Lines(in, MAX_LINE_BYTES);
         this.format = format;
         this.keepsReturns = keepsReturns;
         this.warn = warn;
         this.warnings = new TsvWarnings(warn);
     }
 
-    /** Nothing for an empty line. */
-    Optional<DumpEntry> read(Lines.Line line) throws BadLine {
+    @Override
+    public Optional<Item> next() throws IOException {
+        return lines.next().map(line -> new Item(line, () -> read(line)));
+    }
+
+    @Override
+    public long readBytes() {
+        return lines.readBytes();
+    }
+
+    private Optional<DumpEntry> read(Lines.Line line) throws BadLine {
         ByteString bytes = line.bytes();
         if (TextInput.isEmptyLine(bytes)) {
             return Optional.empty();

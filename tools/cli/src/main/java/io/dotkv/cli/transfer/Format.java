@@ -40,7 +40,7 @@ public enum Format {
                 throw new BadLine("it has no tab between a key and a value"
                         + (line.startsWith(BRACE) ? "; if this is JSON Lines, load it with --format jsonl" : "")
                         + (!line.startsWith(BRACE) && (indexOf(line, ',') >= 0 || indexOf(line, ';') >= 0)
-                                ? "; if this is CSV, export it with tabs"
+                                ? "; if this is CSV, load it with --format csv"
                                 : ""));
             }
             return checked(DumpEntry.plain(line.substring(0, tab), List.of(line.substring(tab + 1))));
@@ -70,6 +70,7 @@ public enum Format {
     private static final ByteString RETURN = ByteString.copyFromUtf8("\r");
     private static final ByteString BRACE = ByteString.copyFromUtf8("{");
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*\"");
+    private static final Pattern JSON = Pattern.compile("\\s*[\\[{]\\s*([\"\\[{]|$)");
     private static final int HEAD = 16;
 
     /**
@@ -93,6 +94,12 @@ public enum Format {
         return line.startsWith(BRACE) && (!hasTab || JSONL.canRead(line)) ? JSONL : TSV;
     }
 
+    /** Whether the first line of an input has a tab behind a key, or begins as JSON does. */
+    static boolean beginsEntries(BufferedInputStream in) throws IOException {
+        ByteString line = TextInput.firstLine(in);
+        return indexOf(line, '\t') > 0 || JSON.matcher(line.toStringUtf8()).lookingAt();
+    }
+
     private boolean canRead(ByteString line) {
         try {
             return !read(line).key().isEmpty();
@@ -107,7 +114,7 @@ public enum Format {
     /** The line of an entry, without a line feed. */
     public abstract ByteString write(DumpEntry entry) throws BadLine;
 
-    private static DumpEntry checked(DumpEntry entry) throws BadLine {
+    static DumpEntry checked(DumpEntry entry) throws BadLine {
         if (entry.key().isEmpty()) {
             throw new BadLine("its key is empty");
         }

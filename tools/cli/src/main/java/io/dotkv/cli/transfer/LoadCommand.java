@@ -13,10 +13,10 @@ import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.StrictOption;
+import io.dotkv.cli.transfer.csv.CsvReadOptions;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.Route;
 import io.dotkv.client.internal.StrictRoute;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -36,14 +36,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "load",
         description = {
-            "Loads every line of a file in the format of dump, or as key, tab, value.",
+            "Loads every line of a file in the format of dump, as key, tab, value, or as CSV.",
             "A jsonl line is {\"key\":\"...\",\"value\":\"...\"}; binary keys and values are rawKey and "
                     + "rawValue in base64. Numbers must be quoted. A line may have the content that read prints "
                     + "instead of a value: siblings, counters, sets, flags and maps.",
             "tsv is raw bytes without escapes: the first tab ends the key; a line feed, or a carriage "
                     + "return and a line feed, ends the value. A header, quotes and further columns are loaded as they "
                     + "are, with a warning.",
-            "Empty lines and a byte order mark are ignored and gzip is decompressed; other compressed files and UTF-16 are refused.",
+            "csv is what spreadsheets save: with commas, semicolons or tabs, quotes, and line breaks within quotes. A"
+                    + " header with key and value needs no options. A file that can be read in several ways is refused"
+                    + " before anything is written, with the option that settles it. A file with tabs is tsv, unless"
+                    + " an option asks for csv.",
+            "Empty lines and a byte order mark are ignored and gzip is decompressed; other compressed files are"
+                    + " refused, and so is UTF-16 except in csv.",
             "Plain values replace those of the key. Data types are made equal to the line: a counter "
                     + "changes by the difference, a set loses elements that the line lacks; types that the line "
                     + "lacks are not changed.",
@@ -59,7 +64,7 @@ import picocli.CommandLine.Parameters;
             ExitCode.LINE_USAGE,
             "4:unavailable: some entries were certainly not applied",
             "5:unknown outcome: some entries may or may not have been applied; load them again",
-            "6:refused: some lines are not entries, or were refused by the cluster",
+            "6:refused: some lines are not entries or were refused by the cluster, or the file is ambiguous",
             ExitCode.LINE_INTERNAL
         })
 public final class LoadCommand extends ConsoleCommand {
@@ -69,12 +74,15 @@ public final class LoadCommand extends ConsoleCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "Input format: ${COMPLETION-CANDIDATES}. Default: by the first line, else by the suffix "
-                    + "of FILE (.jsonl, .ndjson, .json; .tsv; also with .gz).")
-    private @Nullable Format format;
+            description = "Input format: ${COMPLETION-CANDIDATES}. Default: by the content, else by the suffix "
+                    + "of FILE (.jsonl, .ndjson, .json; .tsv; .csv; also with .gz).")
+    private @Nullable FileFormat format;
 
     @Option(names = "--keep-cr", description = "In tsv, a carriage return at the end of a line belongs to the value.")
     private boolean keepsReturns;
+
+    @Mixin
+    private CsvReadOptions csv = new CsvReadOptions();
 
     @Option(
             names = "--in-flight",
@@ -135,30 +143,26 @@ public final class LoadCommand extends ConsoleCommand {
     public Integer call() throws IOException, InterruptedException {
         refuse(inFlight < 1 || inFlight > 10_000, "--in-flight is 1 to 10000, not " + inFlight);
         refuse(fromLine < 1, "--from-line is at least 1, not " + fromLine);
+        refuse(
+                csv.isGiven() && format != null && format != FileFormat.CSV,
+                "the options for csv do not apply to " + format);
+        csv.check();
         LoadFiles files = new LoadFiles(console, file, failed);
         files.trouble().ifPresent(why -> refuse(true, why));
         try (InputStream raw = files.open()) {
-            return load(files, TextInput.of(raw));
+            return load(files, LoadInput.of(raw, file, format, csv));
         } catch (BadLine foreign) {
             console.say(foreign.why() + ". Nothing was loaded.");
             return ExitCode.REFUSED;
         }
     }
 
-    private int load(LoadFiles files, BufferedInputStream in) throws IOException, InterruptedException {
-        LoadSettings settings = new LoadSettings(
-                format == null ? Format.of(file, in) : format,
-                keepsReturns,
-                fromLine,
-                dryRun,
-                strict.isGiven(),
-                level.message(),
-                inFlight,
-                timeout,
-                patience);
+    private int load(LoadFiles files, LoadInput input) throws IOException, InterruptedException {
+        LoadSettings settings =
+                new LoadSettings(fromLine, dryRun, strict.isGiven(), level.message(), inFlight, timeout, patience);
         long sizeBytes = files.sizeBytes();
         Optional<CheckedOutput> failedLines = files.openFailed();
-        ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines);
+        ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines, input.head());
         LoadReport report;
         try (Channels channels = new Channels(endpoint.credentials().read())) {
             List<Route> routes = endpoint.all().stream()
@@ -166,7 +170,7 @@ public final class LoadCommand extends ConsoleCommand {
                     .toList();
             Loader loader = new Loader(settings, routes, channels.loop(), progress);
             Interruption interruption = Interruption.showing(() -> interrupt(loader, progress));
-            report = loader.load(in);
+            report = loader.load(input.entries(keepsReturns, progress::warn));
             interruption.close();
             if (interruption.begun()) {
                 return ExitCode.INTERRUPTED;

@@ -6,8 +6,6 @@ import java.time.Duration;
 /**
  * The settings of a load.
  *
- * @param format how entries are written
- * @param keepsReturns whether a carriage return at the end of a line of tsv belongs to the value
  * @param fromLine the first line to load, from 1; those before it are passed over
  * @param dryRun whether lines are only read and checked, and nothing is sent
  * @param isStrict whether entries become strict keys
@@ -17,8 +15,6 @@ import java.time.Duration;
  * @param patience for how long one operation is tried again before its entry counts as failed
  */
 public record LoadSettings(
-        Format format,
-        boolean keepsReturns,
         long fromLine,
         boolean dryRun,
         boolean isStrict,

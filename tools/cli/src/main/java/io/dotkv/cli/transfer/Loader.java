@@ -5,7 +5,6 @@ import io.dotkv.client.internal.LoadSpread;
 import io.dotkv.client.internal.RetryDecision;
 import io.dotkv.client.internal.Route;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,13 +27,10 @@ import java.util.concurrent.TimeUnit;
  * object.
  */
 public final class Loader {
-    private static final int MAX_LINE_BYTES = 48 << 20;
-
     final LoadSettings settings;
     final LoadSpread spread;
     final ScheduledExecutorService timer;
     private final ProgressLine watcher;
-    private final EntryReader entries;
     private final Map<ByteString, Long> linesInFlight = new HashMap<>();
     private long startNanos;
     private long loaded;
@@ -54,24 +50,22 @@ public final class Loader {
         this.spread = new LoadSpread(routes, System.nanoTime());
         this.timer = timer;
         this.watcher = watcher;
-        this.entries = new EntryReader(settings.format(), settings.keepsReturns(), this::warn);
     }
 
     /** Loads the input to its end, or until it is stopped or given up. */
-    public LoadReport load(InputStream in) throws InterruptedException {
+    LoadReport load(EntryInput input) throws InterruptedException {
         synchronized (this) {
             startNanos = System.nanoTime();
             lastLoadedNanos = startNanos;
         }
-        Lines lines = new Lines(in, MAX_LINE_BYTES);
         try {
-            Optional<Lines.Line> line = lines.next();
-            while (line.isPresent() && !isStopped()) {
-                if (line.get().number() >= settings.fromLine()) {
-                    take(line.get());
+            Optional<EntryInput.Item> item = input.next();
+            while (item.isPresent() && !isStopped()) {
+                if (item.get().line().number() >= settings.fromLine()) {
+                    take(item.get().line(), item.get().parser());
                 }
-                progress(lines.readBytes());
-                line = lines.next();
+                progress(input.readBytes());
+                item = input.next();
             }
         } catch (IOException broken) {
             breakOff(String.valueOf(broken.getMessage()));
@@ -79,13 +73,13 @@ public final class Loader {
         return finish();
     }
 
-    private void take(Lines.Line line) throws InterruptedException {
+    private void take(Lines.Line line, EntryInput.Parser parser) throws InterruptedException {
         begin(line);
         try {
             if (line.cut()) {
-                throw new BadLine("it has more than " + MAX_LINE_BYTES + " bytes");
+                throw new BadLine("it has more than " + EntryInput.MAX_LINE_BYTES + " bytes");
             }
-            Optional<DumpEntry> entry = entries.read(line);
+            Optional<DumpEntry> entry = parser.entry();
             if (entry.isPresent() && settings.isStrict()) {
                 entry.get().checkStrict();
             }
@@ -103,10 +97,6 @@ public final class Loader {
 
     private synchronized void begin(Lines.Line line) {
         nextLine = line.number();
-    }
-
-    private synchronized void warn(String sentence) {
-        watcher.warn(sentence);
     }
 
     private synchronized void skipped() {

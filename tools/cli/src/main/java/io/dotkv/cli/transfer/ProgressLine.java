@@ -11,8 +11,7 @@ import java.util.Optional;
 
 /**
  * Shows the progress of a load: a progress bar on a terminal, and a line every few seconds otherwise. Says what failed,
- * the first lines of it, and writes every failed line to a file when there is one. Calls come from several threads, one
- * at a time.
+ * the first lines of it, and writes every failed line to a file when there is one. Thread-safe.
  */
 final class ProgressLine {
 
@@ -21,19 +20,24 @@ final class ProgressLine {
     private final Progress progress;
     private final long totalBytes;
     private final Optional<CheckedOutput> failedLines;
+    private final byte[] head;
     private final long start = System.nanoTime();
 
     private long failures;
     private boolean keptAll = true;
 
-    /** With 0 bytes in total when the size of the input is not known. */
-    ProgressLine(Console console, long totalBytes, Optional<CheckedOutput> failedLines) {
+    /**
+     * @param totalBytes 0 when the size of the input is not known
+     * @param head what is written in front of the first failed line
+     */
+    ProgressLine(Console console, long totalBytes, Optional<CheckedOutput> failedLines, byte[] head) {
+        this.head = head;
         this.progress = new Progress(console);
         this.totalBytes = totalBytes;
         this.failedLines = failedLines;
     }
 
-    void failed(long lineNumber, ByteString line, String why) {
+    synchronized void failed(long lineNumber, ByteString line, String why) {
         failures++;
         if (failures <= FAILURES_SHOWN) {
             progress.say("line " + lineNumber + " was not loaded: " + why);
@@ -43,13 +47,14 @@ final class ProgressLine {
         failedLines.filter(_ -> keptAll).ifPresent(file -> keep(file, line));
     }
 
-    void warn(String sentence) {
+    synchronized void warn(String sentence) {
         progress.say(sentence);
     }
 
     /** A load goes on when its failed lines cannot be kept: what can be loaded is loaded. */
     private void keep(CheckedOutput file, ByteString line) {
         try {
+            file.write(head, 0, failures == 1 ? head.length : 0);
             line.writeTo(file);
             file.write('\n');
         } catch (OutputLost lost) {
@@ -66,7 +71,7 @@ final class ProgressLine {
     }
 
     /** Writes what is left of the failed lines; whether all of them are kept. */
-    boolean finish() {
+    synchronized boolean finish() {
         progress.close();
         Optional<OutputLost> lost = failedLines.flatMap(CheckedOutput::flushed);
         if (keptAll && lost.isPresent()) {
@@ -75,7 +80,7 @@ final class ProgressLine {
         return keptAll;
     }
 
-    void progress(long loaded, long readBytes) {
+    synchronized void progress(long loaded, long readBytes) {
         if (!progress.isDue()) {
             return;
         }

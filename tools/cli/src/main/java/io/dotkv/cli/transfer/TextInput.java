@@ -1,19 +1,26 @@
 package io.dotkv.cli.transfer;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.io.CharSource;
 import com.google.protobuf.ByteString;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
  * The lines of an input that may come from another program. What its first bytes tell is done before anything is taken
- * for an entry: a byte order mark of UTF-8 is left out, what gzip has packed is unpacked, and other packed files and
- * UTF-16 are refused. Carriage returns end the lines of an input that has no line feeds.
+ * for an entry: a byte order mark of UTF-8 is left out, what gzip has packed is unpacked, and other packed files are
+ * refused. UTF-16 is converted on request, and otherwise refused. Carriage returns end the lines of an input that has
+ * no line feeds.
  */
 public final class TextInput {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -28,7 +35,13 @@ public final class TextInput {
     /** More than the largest key and value: a dump in tsv has a line feed within so many bytes. */
     private static final int LONGEST_DUMPED_LINE = 17 << 20;
 
-    private TextInput() {}
+    private final BufferedInputStream in;
+    private final Optional<Charset> markedEncoding;
+
+    private TextInput(BufferedInputStream in, Optional<Charset> markedEncoding) {
+        this.in = in;
+        this.markedEncoding = markedEncoding;
+    }
 
     /** What the first bytes of an input tell. */
     private enum Beginning {
@@ -50,7 +63,7 @@ public final class TextInput {
 
         static Beginning of(byte[] head) {
             return isUnmarkedUtf16(head)
-                    ? UTF_16_LITTLE
+                    ? (head[0] == 0 ? UTF_16_BIG : UTF_16_LITTLE)
                     : Stream.of(values())
                             .filter(each -> each.begins(head))
                             .findFirst()
@@ -91,10 +104,50 @@ public final class TextInput {
      * @throws BadLine when it holds no lines
      */
     public static BufferedInputStream of(InputStream raw) throws IOException, BadLine {
-        return of(raw, 0);
+        return unpacked(raw).lines();
     }
 
-    private static BufferedInputStream of(InputStream raw, int layers) throws IOException, BadLine {
+    /** @throws BadLine when it is packed in another way than by gzip */
+    static TextInput unpacked(InputStream raw) throws IOException, BadLine {
+        return unpacked(raw, 0, Optional.empty());
+    }
+
+    /** The encoding that the first bytes tell. */
+    Optional<Charset> markedEncoding() {
+        return markedEncoding;
+    }
+
+    boolean isUtf16() {
+        return markedEncoding
+                .filter(each -> !each.equals(StandardCharsets.UTF_8))
+                .isPresent();
+    }
+
+    /** The input as lines, in a stream that supports marks. */
+    BufferedInputStream lines() throws IOException, BadLine {
+        if (isUtf16()) {
+            throw new BadLine("the input is UTF-16, not UTF-8. If a spreadsheet saved it, load it with --format csv;"
+                    + " otherwise convert it: iconv -f UTF-16 -t UTF-8 FILE");
+        }
+        return withLineFeeds(in);
+    }
+
+    /** The input with its own line breaks. Without an encoding, or with UTF-8, its bytes are not looked at. */
+    BufferedInputStream asUtf8(Optional<Charset> encoding) throws IOException {
+        if (encoding.isEmpty() || encoding.get().equals(StandardCharsets.UTF_8)) {
+            return in;
+        }
+        CharSource text = new CharSource() {
+            @Override
+            public Reader openStream() {
+                return new InputStreamReader(in, encoding.get().newDecoder());
+            }
+        };
+        return new BufferedInputStream(text.asByteSource(StandardCharsets.UTF_8).openStream(), BUFFER_BYTES);
+    }
+
+    private static TextInput unpacked(InputStream raw, int layers, Optional<Charset> marked)
+            throws IOException, BadLine {
         if (layers > MAX_LAYERS) {
             throw new BadLine(
                     "the input has more than " + MAX_LAYERS + " layers of gzip and byte order marks. Unpack it");
@@ -103,19 +156,27 @@ public final class TextInput {
         in.mark(LONGEST_MARK);
         byte[] head = in.readNBytes(LONGEST_MARK);
         in.reset();
-        return switch (Beginning.of(head)) {
-            case TEXT -> withLineFeeds(in);
+        Beginning beginning = Beginning.of(head);
+        return switch (beginning) {
+            case TEXT -> new TextInput(in, marked);
             case UTF_8_MARK -> {
                 in.skipNBytes(3);
-                yield of(in, layers + 1);
+                yield unpacked(in, layers + 1, Optional.of(StandardCharsets.UTF_8));
             }
-            case GZIP -> of(new GZIPInputStream(new AnyMembers(in), BUFFER_BYTES), layers + 1);
-            case UTF_16_LITTLE, UTF_16_BIG ->
-                throw new BadLine("the input is UTF-16, not UTF-8. Convert it: iconv -f UTF-16 -t UTF-8 FILE");
+            case GZIP -> unpacked(new GZIPInputStream(new AnyMembers(in), BUFFER_BYTES), layers + 1, marked);
+            case UTF_16_LITTLE, UTF_16_BIG -> {
+                in.skipNBytes(beginning.begins(head) ? 2 : 0);
+                yield new TextInput(
+                        in,
+                        Optional.of(
+                                beginning == Beginning.UTF_16_BIG
+                                        ? StandardCharsets.UTF_16BE
+                                        : StandardCharsets.UTF_16LE));
+            }
             case BZIP2 -> throw packed("bzip2", "bzip2 -dc");
             case XZ -> throw packed("xz", "xz -dc");
             case ZSTD -> throw packed("zstd", "zstd -dc");
-            case ZIP -> throw packed("zip", "unzip -p");
+            case ZIP -> throw new BadLine(packed("zip", "unzip -p").why() + ". If it is a workbook, save it as CSV");
         };
     }
 

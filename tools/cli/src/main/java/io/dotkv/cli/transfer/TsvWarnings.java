@@ -18,14 +18,16 @@ public final class TsvWarnings {
     private static final Pattern WORDS = Pattern.compile("\\W*\\p{L}{2}[\\p{L} _]*\\W*");
     private static final Pattern NUMBER = Pattern.compile("\\W*[0-9][0-9.,]*\\W*");
     private static final ByteString QUOTE = ByteString.copyFromUtf8("\"");
+    private static final ByteString SEP = ByteString.copyFromUtf8("sep=");
     private static final ByteString MARK = ByteString.copyFromUtf8("\uFEFF");
     private static final ByteString SPACE = ByteString.copyFromUtf8(" ");
     private static final ByteString NO_BREAK_SPACE = ByteString.copyFromUtf8("\u00A0");
 
     private enum Kind {
-        HEADER("looks like a header, but is taken as a key and a value. Remove it, or load from the next line"),
-        QUOTES("has quotes, which become part of the key or value. If they are not meant so, export without quotes"),
-        COLUMNS("has more than two columns. All that follows the first tab is the value; cut -f1,2 keeps two"),
+        HEADER("looks like a header, but is taken as a key and a value. Remove it, or use load --format csv"),
+        QUOTES("has quotes, which become part of the key or value. If they are not meant so, use load --format csv"),
+        COLUMNS(
+                "has more than two columns. All that follows the first tab is the value; load --format csv chooses two"),
         RETURN("has a carriage return within it, which is not taken as a line break"),
         SPACES("has a key that begins or ends with a space or a byte order mark, which is part of the key"),
         ENCODING("is not UTF-8, and its bytes are taken as they are. iconv converts text of other encodings");
@@ -70,7 +72,7 @@ public final class TsvWarnings {
         if (entries == 0) {
             firstLine = line;
             isWordsAboveNumbers = is(WORDS, value);
-            boolean isTitle = value.isEmpty() && Format.indexOf(key, ' ') > 0;
+            boolean isTitle = value.isEmpty() && (Format.indexOf(key, ' ') > 0 || key.equals(SEP));
             tell(Kind.HEADER, line, isTitle || is(KEY_TITLE, key) || is(VALUE_TITLE, value));
         } else if (entries <= NUMBERS_BELOW_A_HEADER) {
             isWordsAboveNumbers &= is(NUMBER, value);
