@@ -1,13 +1,12 @@
-# DotKV in a container, from the distribution that `make sbom` makes. `make image` does both.
-FROM eclipse-temurin:25-jre AS base
+# DotKV in a container, from the archive of `make dist`. `make image` puts that archive into the context. In a context
+# without one, such as the checkout, it is built here.
+FROM eclipse-temurin:25-jdk-noble AS base
 SHELL ["/bin/bash", "-euo", "pipefail", "-c"]
 
-# The image gets Java, bash for the start script, a UTF-8 locale, and the shared libraries that these, RocksDB and Netty
+# The image gets bash for the start script, a UTF-8 locale, and the shared libraries that bash, Java, RocksDB and Netty
 # load. Vulnerability scanners find the versions of the packages in status.d.
-RUN mkdir -p /image/{bin,etc,opt,var/lib/dotkv,var/lib/dpkg/status.d} \
+RUN mkdir -p /image/{bin,etc,opt/dotkv,var/lib/dotkv,var/lib/dpkg/status.d} \
  && mkdir -m 1777 /image/tmp \
- && cp -rL "$JAVA_HOME" /image/opt/java \
- && find /image/opt/java/bin -type f ! -name java -delete \
  && cp -rL --parents /bin/bash /etc/os-release /usr/lib/locale/C.utf8 \
       $(ldd /bin/bash | grep -o '/[^ ]*' | grep -v '/libc\.so') \
       /lib/*-linux-gnu/lib{c,m,dl,rt,pthread,resolv,gcc_s,stdc++,z}.so.? /image \
@@ -22,20 +21,25 @@ RUN echo 'dotkv:x:10001:10001::/var/lib/dotkv:/nonexistent' >/image/etc/passwd \
  && echo 'hosts: files dns' >/image/etc/nsswitch.conf \
  && chown 10001:10001 /image/var/lib/dotkv
 
-# The image has no env to find bash with.
-COPY node-launcher/target/dotkv /opt/dotkv
-RUN sed -i '1c#!/bin/bash' /opt/dotkv/bin/dotkv
-
-# The class cache fits only the Java that made it. It is optional.
-RUN /opt/dotkv/bin/dotkv --make-class-cache || true
+# Of the archive it keeps what runs. It has no env to find bash with.
+COPY . /source
+RUN cd /source \
+ && if ! compgen -G 'dotkv-*.tar.gz'; then \
+      apt-get update -qq; \
+      apt-get install -y -qq --no-install-recommends git make maven >/dev/null; \
+      make dist; \
+      cd target/dist; \
+    fi \
+ && tar -x -z -f dotkv-*.tar.gz --strip-components 1 -C /image/opt/dotkv \
+ && cd /image/opt/dotkv \
+ && rm -r share jre/bin/{jcmd,jfr} \
+ && sed -i '1c#!/bin/bash' bin/dotkv
 
 FROM scratch
 COPY --from=base /image /
-COPY --from=base /opt/dotkv /opt/dotkv
 
 # The root file system may be read-only: the data is in the volume, temporary files (native libraries) in /tmp.
 ENV PATH=/opt/dotkv/bin:/bin \
-    JAVA_HOME=/opt/java \
     DOTKV_LISTEN=0.0.0.0:3001 \
     DOTKV_DATA=/var/lib/dotkv
 USER 10001:10001
@@ -43,5 +47,7 @@ VOLUME /var/lib/dotkv
 EXPOSE 3001
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=5s --timeout=5s --start-period=20s --retries=3 CMD ["dotkv", "health", "--endpoint", "localhost:3001"]
+# The archive may come from a machine with a newer glibc.
+RUN ["dotkv", "version"]
 ENTRYPOINT ["dotkv"]
 CMD ["node"]

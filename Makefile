@@ -41,6 +41,7 @@ build: jdk ## build the distribution into node-launcher/target/dotkv, and nothin
 	@set -o pipefail; $(MVN) $(PARALLEL) package -pl node-launcher -am -Dmaven.test.skip $(PROFILE) \
 	  | { grep --line-buffered -E '^\[INFO\] Building .*\[[0-9]+/[0-9]+\]$$|^\[ERROR|^[[:alpha:]]' || true; } \
 	  || { rm -f $(DISTRIBUTION); exit 1; }
+	@packaging/commit >$(HOME_OF_PROGRAM)/COMMIT
 	@JAVA_HOME="$(JDK)" bin/dotkv --make-class-cache || true
 	@echo "built: bin/dotkv"
 
@@ -97,6 +98,8 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
 	.ci/reproducible-check
+	.ci/package-check || [ $$? = 77 ]
+	.ci/container-check --from-source || [ $$? = 77 ]
 
 .PHONY: seeds
 seeds: jdk ## record new seeds for the planted faults that their recorded seeds no longer show
@@ -177,9 +180,44 @@ checksums: jdk ## pin the checksums of new libraries in .mvn/dependencies.sha256
 	$(MVN) $(QUIET) test-compile -Dchecksums.action=collect -Dmaven.main.skip -Dmaven.test.skip -Dprotobuf.skip
 	@LC_ALL=C sort -u -k2 -o .mvn/dependencies.sha256 .mvn/dependencies.new && rm .mvn/dependencies.new
 
+VERSION := $(shell sed -n 's,^  <version>\(.*\)</version>,\1,p' pom.xml)
+PLATFORM := $(shell uname -sm | sed 's/Linux /linux-/; s/Darwin /macos-/; s/aarch64/arm64/')
+ARCHIVE := target/dist/dotkv-$(VERSION)-$(PLATFORM).tar.gz
+DEB := target/dist/dotkv_$(VERSION)_$(subst x86_64,amd64,$(PLATFORM:linux-%=%)).deb
+ON_LINUX := $(filter linux-%,$(PLATFORM))
+
+# Its time is that of the last change of the commit.
+target/COMMIT: jdk
+	@mkdir -p target; packaging/commit | cmp -s - $@ || packaging/commit >$@
+
+.PHONY: dist
+dist: $(ARCHIVE) ## build an archive for this platform that needs no Java, into target/dist
+	@echo "built: $(ARCHIVE)"
+$(ARCHIVE): target/COMMIT $(SBOM) packaging/make-archive $(wildcard packaging/licenses/*)
+	@rm -rf target/dist
+	@JAVA_HOME="$(JDK)" packaging/make-archive $(HOME_OF_PROGRAM) $@
+
+.PHONY: deb
+deb: $(DEB) ## build a package for Debian and Ubuntu from that archive
+	@echo "built: $(DEB)"
+$(DEB): $(ARCHIVE) packaging/make-deb $(wildcard packaging/deb/*) CHANGELOG.md
+	@[ -n "$(ON_LINUX)" ] && command -v dpkg-deb >/dev/null || { echo "A .deb is built on Linux, with dpkg-deb." >&2; exit 1; }
+	@packaging/make-deb $(ARCHIVE) $@
+
+IMAGE_TAGS := -t dotkv:$(VERSION) -t dotkv:latest
+
 .PHONY: image
-image: jdk $(SBOM) ## build the container image dotkv:latest
-	docker build -t dotkv:latest .
+image: $(if $(ON_LINUX),$(ARCHIVE)) ## build the container image dotkv:latest from that archive; on macOS, from one that Docker builds
+ifdef ON_LINUX
+	tar -c Dockerfile -C $(dir $(ARCHIVE)) $(notdir $(ARCHIVE)) | docker build $(IMAGE_TAGS) -
+else
+	docker build $(IMAGE_TAGS) .
+endif
+
+.PHONY: install
+install: jdk ## put the Java client and the test kit, with sources and Javadoc, into Maven's local repository or REPOSITORY=folder
+	$(MVN) $(QUIET) $(PARALLEL) -Partifacts -pl :client,:testkit -am -Dmaven.test.skip \
+	  $(if $(REPOSITORY),deploy -Dmaven.install.skip -DaltDeploymentRepository="folder::file:$$(mkdir -p "$(REPOSITORY)" && cd "$(REPOSITORY)" && pwd)",install)
 
 .PHONY: clean
 clean: ## delete everything that was built

@@ -1,7 +1,8 @@
-# Three replicas on localhost:3001, 3002 and 3003. Build the image first: make image
+# Three replicas on localhost:3001, 3002 and 3003. The image is built if it is missing, or with --build.
 
 x-node: &node
   image: dotkv:latest
+  pull_policy: never
   command: ["node"]
   read_only: true
   tmpfs: ["/tmp:exec"]
@@ -20,6 +21,7 @@ x-settings: &settings
 services:
   n1:
     <<: *node
+    build: . # for all three
     environment:
       <<: *settings
       DOTKV_NAME: n1
