@@ -45,6 +45,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <checksums.action>verify</checksums.action>
     <test.heap>1g</test.heap>
     <!-- The inlining of the start script. -->
@@ -518,6 +519,49 @@
       <properties>
         <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
       </properties>
+    </profile>
+
+    <!-- make install: every module gets its sources, and one that sets maven.javadoc.skip to false its Javadoc. -->
+    <profile>
+      <id>artifacts</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- make lint: checks the format, and prepares a folder of its own for .ci/error-prone. Maven must run on a JDK 25. -->
