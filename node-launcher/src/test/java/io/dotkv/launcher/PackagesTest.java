@@ -15,6 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A name is one thing, and packages know each other one way only. */
 class PackagesTest {
@@ -32,9 +34,12 @@ class PackagesTest {
         slices().matching("io.dotkv.(**)").should().beFreeOfCycles().check(EVERYTHING);
     }
 
-    @Test
-    void aNameIsOneType() {
+    /** The client library and the node see nothing of each other, so each has names of its own. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNameIsOneType(boolean ofTheLibrary) {
         Map<String, Set<String>> types = topLevel()
+                .filter(type -> type.getPackageName().startsWith("io.dotkv.client") == ofTheLibrary)
                 .collect(groupingBy(
                         JavaClass::getSimpleName,
                         TreeMap::new,

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.rpc.ErrorInfo;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;
@@ -184,10 +184,10 @@ final class GuardedNode implements AutoCloseable {
     }
 
     Channel connect(String certificates, String token) throws IOException {
-        return connect(Credentials.of(TlsFiles.read(folder.resolve(certificates)), token));
+        return connect(ChannelSecurity.of(TlsFiles.read(folder.resolve(certificates)), token));
     }
 
-    Channel connect(Credentials credentials) {
+    Channel connect(ChannelSecurity credentials) {
         Channels channels = new Channels(credentials);
         opened.add(channels);
         return channels.to(Endpoint.parse("127.0.0.1:" + port()));

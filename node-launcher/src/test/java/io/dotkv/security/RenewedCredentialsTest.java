@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.internal.Renewable;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -173,7 +173,7 @@ final class RenewedCredentialsTest {
                         "--token-file=" + folder.resolve("token"),
                         "--endpoint=127.0.0.1:" + node.port(),
                         "--timeout=60s");
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             Callable<String> caller =
                     () -> client.repeat(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                             .getCaller();
@@ -226,7 +226,7 @@ final class RenewedCredentialsTest {
 
     @Test
     void aBundleOfBothAuthoritiesCarriesANodeAndARunningClientOverToTheNewOne() throws Exception {
-        Credentials running = Credentials.following(folder.resolve("web"), Renewable.fixed(""));
+        ChannelSecurity running = ChannelSecurity.following(folder.resolve("web"), Renewable.fixed(""));
         TestIssuer next = TestIssuer.root("next", 1);
         NodeCertificates own = node.security.certificates().orElseThrow();
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Policy;
@@ -67,7 +67,7 @@ final class StrictPipelineTest {
                         .addGrants(Grant.newBuilder().setRole(Role.WRITE).setPrefix("w/"))
                         .addGrants(Grant.newBuilder().setRole(Role.READ_WRITE).setPrefix("b/")))
                 .build());
-        channels = new Channels(Credentials.of(TlsFiles.read(folder.resolve("web")), ""));
+        channels = new Channels(ChannelSecurity.of(TlsFiles.read(folder.resolve("web")), ""));
         channel = channels.to(Endpoint.parse("127.0.0.1:" + node.port()));
     }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.transfer.ClusterScan;
 import io.dotkv.cli.transfer.DumpEntry;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.Credentials;
-import io.dotkv.client.call.Endpoint;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DeleteRequest;
@@ -205,7 +205,7 @@ final class CopiedClusterTest extends OnSharedCluster {
     private List<DumpEntry> scan(int maxPageBytes) throws CallFailed {
         List<DumpEntry> entries = new ArrayList<>();
         Endpoint endpoint = Endpoint.parse(cluster.node(2).endpoint());
-        try (Client client = new Client(List.of(endpoint), Duration.ofSeconds(10), Credentials.NONE)) {
+        try (Client client = new Client(List.of(endpoint), Duration.ofSeconds(10), ChannelSecurity.NONE)) {
             ClusterScan scan = new ClusterScan(client, ALL, ByteString.copyFromUtf8("paged/"), 100, maxPageBytes);
             while (scan.hasNext()) {
                 entries.addAll(scan.nextPage());

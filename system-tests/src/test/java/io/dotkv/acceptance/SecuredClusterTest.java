@@ -2,10 +2,10 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Client;
 import io.dotkv.client.internal.RetryDecision;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.replication.v1.PutRequest;
@@ -45,7 +45,7 @@ final class SecuredClusterTest {
     void securityIsEnabledAndCertificatesAreRotatedWithoutAStop() throws Exception {
         try (TestCredentials files = new TestCredentials(folder)) {
             String asNode = " -t 30s --certs ~/n1 -e " + cluster.node(1).endpoint();
-            underLoad(Credentials.NONE, () -> restartWithCertificates(files, asNode));
+            underLoad(ChannelSecurity.NONE, () -> restartWithCertificates(files, asNode));
             assertThat(files.run(0, "cluster status" + asNode).out())
                     .contains("INSECURE: everybody who reaches n1, n2, n3");
             files.run(6, "user create stranger -e " + cluster.node(1).endpoint());
@@ -159,7 +159,7 @@ final class SecuredClusterTest {
     }
 
     /** Writes through all nodes in turn, before, during and after the steps. */
-    private void underLoad(Credentials credentials, Steps steps) throws Exception {
+    private void underLoad(ChannelSecurity credentials, Steps steps) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
         List<Client> clients = cluster.nodes().stream()
                 .map(node -> new Client(List.of(Endpoint.parse(node.endpoint())), Duration.ofSeconds(20), credentials))

@@ -2,9 +2,9 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.launcher.Run;
 import io.dotkv.tls.CertificateName;
 import io.dotkv.tls.TlsFiles;
@@ -48,11 +48,11 @@ final class TestCredentials implements AutoCloseable {
                 TlsFiles.read(folder.resolve(name)).chain().getFirst());
     }
 
-    Credentials of(String name, String token) throws IOException {
-        return Credentials.of(TlsFiles.read(folder.resolve(name)), token);
+    ChannelSecurity of(String name, String token) throws IOException {
+        return ChannelSecurity.of(TlsFiles.read(folder.resolve(name)), token);
     }
 
-    Channel channel(RunningNode node, Credentials credentials) {
+    Channel channel(RunningNode node, ChannelSecurity credentials) {
         Channels channels = new Channels(credentials);
         opened.add(channels);
         return channels.to(Endpoint.parse(node.endpoint()));

@@ -3,8 +3,8 @@ package io.dotkv.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dotkv.client.call.Endpoint;
 import io.dotkv.cli.api.process.Readiness;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.kernel.testkit.Until;
 import io.grpc.Context;
 import io.grpc.Server;
@@ -56,7 +56,7 @@ class ChannelsTest {
     }
 
     private static Client clientOf(int port) {
-        return new Client(List.of(new Endpoint("127.0.0.1", port)), Duration.ofMinutes(1), Credentials.NONE);
+        return new Client(List.of(new Endpoint("127.0.0.1", port)), Duration.ofMinutes(1), ChannelSecurity.NONE);
     }
 
     private static void check(Client client) throws CallFailed {

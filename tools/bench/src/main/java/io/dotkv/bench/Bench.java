@@ -1,8 +1,8 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.Route;
 import io.dotkv.client.internal.StrictRoute;
 import io.dotkv.proto.replication.v1.PipelineRequest;
@@ -39,7 +39,7 @@ final class Bench implements AutoCloseable {
     private boolean isCutShort;
 
     /** A load on these nodes, which get the operations in turn. */
-    Bench(BenchSettings settings, List<Endpoint> endpoints, Credentials credentials) {
+    Bench(BenchSettings settings, List<Endpoint> endpoints, ChannelSecurity credentials) {
         this.channels = new Channels(credentials);
         this.settings = settings;
         this.routes = endpoints.stream()

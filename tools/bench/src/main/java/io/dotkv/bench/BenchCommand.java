@@ -8,7 +8,7 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.api.process.Program;
-import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Route;
 import java.io.IOException;
 import java.time.Duration;
@@ -265,7 +265,7 @@ public final class BenchCommand extends ConsoleCommand {
     private BenchResult runFloor(Program program, Bench real) throws IOException, InterruptedException {
         console.say("the same load on the floor nodes.");
         try (FloorCluster cluster = FloorCluster.start(program, valueBytes);
-                Bench bench = new Bench(settings(), cluster.endpoints(), Credentials.NONE)) {
+                Bench bench = new Bench(settings(), cluster.endpoints(), ChannelSecurity.NONE)) {
             real.cutShortWith(bench);
             return bench.run(SEED, cluster.pids(), progress());
         }

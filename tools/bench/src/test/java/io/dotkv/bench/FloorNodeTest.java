@@ -2,8 +2,8 @@ package io.dotkv.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Route;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.proto.replication.v1.Consistency;
@@ -55,7 +55,7 @@ class FloorNodeTest {
                     path,
                     level,
                     Duration.ofMinutes(1));
-            try (Bench bench = new Bench(settings, endpoints, Credentials.NONE)) {
+            try (Bench bench = new Bench(settings, endpoints, ChannelSecurity.NONE)) {
                 BenchResult result = bench.run(1, List.of(), Bench.Progress.UNTOLD);
                 assertThat(result.errors()).isEmpty();
                 assertThat(result.operations()).isGreaterThanOrEqualTo(1_990);

@@ -11,6 +11,8 @@ import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.UnknownWrite;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.WriteOptions;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.RetryDecision;
 import java.io.IOException;
@@ -124,6 +126,12 @@ final class Failures implements IExecutionExceptionHandler {
                 String sentence = failure.sentence().replace(": raw_value has ", ": the value has ");
                 String outcome = failure.verdict() == RetryDecision.UNKNOWN_OUTCOME ? UNKNOWN : NOT_APPLIED;
                 yield tell(command, ExitCode.of(failure.verdict()), failure.reason(), outcome, sentence);
+            }
+            case DotKvException failure -> {
+                // Commands always send bytes; the person knows a value, not a field of a message.
+                String sentence = String.valueOf(failure.getMessage()).replace(": raw_value has ", ": the value has ");
+                String outcome = failure instanceof UnknownOutcomeException ? UNKNOWN : NOT_APPLIED;
+                yield tell(command, ExitCode.of(failure), failure.reason(), outcome, sentence);
             }
             case UsageException wrong ->
                 new OfUsage(console)

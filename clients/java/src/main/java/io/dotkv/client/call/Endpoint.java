@@ -7,7 +7,7 @@ import java.util.List;
 /** The address of a node. Written as an {@link HostPort} that is no wildcard. */
 public record Endpoint(String host, int port) {
     public Endpoint {
-        var _ = new HostPort(host, port).reachable();
+        var unused = new HostPort(host, port).reachable();
     }
 
     public static Endpoint parse(String text) {

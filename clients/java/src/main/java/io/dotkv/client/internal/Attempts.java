@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: attempts follow one another, on any threads.
  */
 public final class Attempts {
-    static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
+    public static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
 
-    private final List<Endpoint> endpoints;
+    private List<Endpoint> endpoints;
     private final AtomicInteger turn;
     private final Duration patience;
     private RetryPolicy policy;
@@ -73,7 +73,7 @@ public final class Attempts {
     }
 
     /** Where the next attempt goes. */
-    Endpoint next() {
+    public Endpoint next() {
         index = policy.takesTurns() ? turn.get() : index;
         return endpoints.get(index);
     }
@@ -130,13 +130,22 @@ public final class Attempts {
     }
 
     /** Of calls that fail at the same endpoint at once, only the first passes the turn on. */
-    void passTurn() {
+    public void passTurn() {
         turn.compareAndSet(index, (index + 1) % endpoints.size());
     }
 
     /** Later failures are judged by another policy. */
-    void continueAs(RetryPolicy next) {
+    public void continueAs(RetryPolicy next) {
         policy = next;
+    }
+
+    /** Later attempts go to these endpoints. Only between two rounds. */
+    void continueAt(List<Endpoint> next) {
+        endpoints = next;
+    }
+
+    boolean wasEverUnknown() {
+        return everUnknown;
     }
 
     /** How many attempts have failed. */

@@ -1,8 +1,13 @@
 package io.dotkv.client.internal;
 
-import io.dotkv.client.call.Endpoint;
 import com.google.common.base.Throwables;
 import com.google.rpc.ErrorInfo;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.NotAppliedException;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.proto.replication.v1.Failure;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.WriteOutcome;
@@ -53,17 +58,17 @@ public final class CallFailed extends Exception {
     }
 
     /** The failure of a unary call or of a whole stream; {@code sent} tells whether it left this process. */
-    static CallFailed ofCall(Endpoint endpoint, Kind kind, boolean sent, Throwable thrown) {
+    public static CallFailed ofCall(Endpoint endpoint, Kind kind, boolean sent, Throwable thrown) {
         return of(endpoint, kind, sent, Status.fromThrowable(thrown), FailureDetails.of(thrown));
     }
 
     /** A call that got no answer in the time it had. */
-    static CallFailed ofSilence(Endpoint endpoint, Kind kind, boolean sent) {
+    public static CallFailed ofSilence(Endpoint endpoint, Kind kind, boolean sent) {
         return of(endpoint, kind, sent, Status.DEADLINE_EXCEEDED, FailureDetails.NONE);
     }
 
     /** The failure of one operation of a pipeline, as its node told it. */
-    static CallFailed ofOperation(Endpoint endpoint, Kind kind, Failure failure) {
+    public static CallFailed ofOperation(Endpoint endpoint, Kind kind, Failure failure) {
         Status status = Status.fromCodeValue(failure.getCode()).withDescription(failure.getMessage());
         return of(endpoint, kind, true, status, FailureDetails.of(failure.getDetailsList()));
     }
@@ -152,6 +157,33 @@ public final class CallFailed extends Exception {
     /** The same failure of a write that had an unknown outcome at an earlier try: nothing later makes it known. */
     CallFailed withUnknownOutcome() {
         return with(RetryDecision.UNKNOWN_OUTCOME, sentence());
+    }
+
+    /** The same failure of a stream that has done some work: it does not tell what became of one write in it. */
+    CallFailed ofWholeStream() {
+        return kind == Kind.WRITE && sent ? withUnknownOutcome() : this;
+    }
+
+    /** What the user is told. */
+    public DotKvException toException(String requestId) {
+        ErrorCode told = code == Status.Code.OK ? ErrorCode.UNKNOWN : ErrorCode.valueOf(code.name());
+        DotKvException exception = switch (verdict) {
+            case NOT_APPLIED, INTERNAL -> new NotAppliedException(sentence(), told, reason(), endpoint);
+            case REFUSED -> new RefusedException(sentence(), told, reason(), endpoint);
+            case UNKNOWN_OUTCOME -> new UnknownOutcomeException(sentence(), told, reason(), endpoint, requestId);
+        };
+        exception.initCause(getCause());
+        return exception;
+    }
+
+    /** Whether the node could not be reached, or could not reach others. */
+    boolean isOutage() {
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    /** Whether the node itself told the failure. */
+    boolean isExplained() {
+        return details.explained();
     }
 
     /** The same failure of a write of which a node told only that it coordinates it. */

@@ -1,17 +1,17 @@
 package io.dotkv.client.internal;
 
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.wire.ConnectBackoff;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
+import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -20,16 +20,19 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /**
  * One connection to each endpoint in use, all on one event-loop thread. Callbacks run on that thread and never block
@@ -42,6 +45,7 @@ public final class Channels implements AutoCloseable {
     public static final int MAX_ANSWER_BYTES = 64 << 20;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+    private static final long PING_SECONDS = 10;
     private static final long CLOSE_MILLIS = 500;
 
     /** So long the loop takes what a channel that was not closed in time still hands to it. */
@@ -51,20 +55,54 @@ public final class Channels implements AutoCloseable {
     private static final List<Logger> TRANSPORT = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
 
     private final Map<Endpoint, ManagedChannel> open = new ConcurrentHashMap<>();
-    private final EventLoopGroup loop;
-    private final Credentials credentials;
+    private final Set<ManagedChannel> retired = new HashSet<>();
+    private final EventLoop loop;
+    private final boolean pings;
+    private final ChannelSecurity credentials;
     private final long warmUpNanos;
 
     public Channels() {
-        this(Credentials.NONE);
+        this(ChannelSecurity.NONE);
     }
 
-    public Channels(Credentials credentials) {
+    public Channels(ChannelSecurity credentials) {
+        this(quietLogs(credentials), false);
+    }
+
+    /** @param pings whether a connection with calls finds out by pings that the other machine is dead */
+    Channels(ChannelSecurity credentials, boolean pings) {
         this.credentials = credentials;
-        quietLogs();
+        this.pings = pings;
+        ThreadFactory thread = IoThread::new;
         loop = new MultiThreadIoEventLoopGroup(
-                1, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                        1, thread, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory())
+                .next();
         warmUpNanos = TransportWarmUp.once(loop);
+    }
+
+    private static ChannelSecurity quietLogs(ChannelSecurity credentials) {
+        quietLogs();
+        return credentials;
+    }
+
+    private static final class IoThread extends FastThreadLocalThread {
+        IoThread(Runnable task) {
+            super(task, "dotkv-client");
+            setDaemon(true);
+        }
+    }
+
+    static boolean isIoThread() {
+        return Thread.currentThread() instanceof IoThread;
+    }
+
+    /** Closes a connection when its calls have ended. */
+    synchronized void retire(Endpoint endpoint) {
+        retired.removeIf(ManagedChannel::isTerminated);
+        ManagedChannel channel = open.remove(endpoint);
+        if (channel != null) {
+            retired.add(channel.shutdown());
+        }
     }
 
     /**
@@ -78,7 +116,7 @@ public final class Channels implements AutoCloseable {
     }
 
     /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */
-    static void quietLogs() {
+    public static void quietLogs() {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         TRANSPORT.forEach(logger -> logger.setLevel(Level.SEVERE));
     }
@@ -89,7 +127,7 @@ public final class Channels implements AutoCloseable {
     }
 
     /** The event-loop thread, for timers and for work that has to stay on it. */
-    public ScheduledExecutorService loop() {
+    public EventLoop loop() {
         return loop;
     }
 
@@ -102,6 +140,8 @@ public final class Channels implements AutoCloseable {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .disableRetry()
+                .keepAliveTime(pings ? PING_SECONDS : Long.MAX_VALUE, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
                 .intercept(reconnecting(endpoint))
                 .build();
     }
@@ -112,7 +152,10 @@ public final class Channels implements AutoCloseable {
             @Override
             public <Q, R> ClientCall<Q, R> interceptCall(
                     MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-                ConnectBackoff.reset(Objects.requireNonNull(open.get(endpoint)));
+                ManagedChannel channel = open.get(endpoint);
+                if (channel != null && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                    channel.resetConnectBackoff();
+                }
                 return next.newCall(method, options);
             }
         };
@@ -129,16 +172,20 @@ public final class Channels implements AutoCloseable {
     /** A loop must not end before what runs on it. */
     private static void awaitEnd(ManagedChannel channel) {
         try {
-            var _ = channel.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = channel.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
     @Override
-    public synchronized void close() {
-        open.values().forEach(ManagedChannel::shutdownNow);
-        open.values().forEach(Channels::awaitEnd);
-        var _ = loop.shutdownGracefully(QUIET_MILLIS, 2_000, TimeUnit.MILLISECONDS);
+    public void close() {
+        List<ManagedChannel> all;
+        synchronized (this) {
+            all = Stream.concat(open.values().stream(), retired.stream()).toList();
+        }
+        all.forEach(ManagedChannel::shutdownNow);
+        all.forEach(Channels::awaitEnd);
+        var unused = loop.shutdownGracefully(QUIET_MILLIS, 2_000, TimeUnit.MILLISECONDS);
     }
 }

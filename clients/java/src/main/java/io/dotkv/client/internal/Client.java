@@ -36,7 +36,7 @@ public final class Client implements AutoCloseable {
     private final @Nullable CallTraces traces = CallTraces.CURRENT.isBound() ? CallTraces.CURRENT.get() : null;
 
     /** A client of a cluster; the timeout holds for each call with all its tries. */
-    public Client(List<Endpoint> endpoints, Duration timeout, Credentials credentials) {
+    public Client(List<Endpoint> endpoints, Duration timeout, ChannelSecurity credentials) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("a client needs an endpoint");
         }

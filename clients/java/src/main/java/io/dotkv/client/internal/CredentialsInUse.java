@@ -2,7 +2,7 @@ package io.dotkv.client.internal;
 
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
-import io.dotkv.client.internal.Credentials.ClientTls;
+import io.dotkv.client.internal.ChannelSecurity.ClientTls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -1,5 +1,6 @@
 package io.dotkv.client.internal;
 
+import io.dotkv.client.call.Retry;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,6 +15,12 @@ public enum RetryPolicy {
     ONCE,
     /** Rounds of {@link #ONCE}, also after an unknown outcome. Each round begins at the first endpoint. */
     UNTIL_KNOWN,
+    /**
+     * Rounds through all endpoints, past every failure that a retry can mend. Its pauses are those of {@link #LOAD}.
+     */
+    FAIL_OVER,
+    /** Rounds of {@link #ONCE} for a change that has no request id: an unknown outcome ends them. */
+    WHILE_NOT_APPLIED,
     /** {@link #ONCE} for the keys of a batch. */
     BATCH,
     /** Rounds of {@link #BATCH}, in which a key with an unknown outcome goes on to the next endpoint too. */
@@ -29,10 +36,22 @@ public enum RetryPolicy {
     /** One of many operations in flight. Its pauses are random, and as long as the node asks for. */
     LOAD;
 
+    /** The policy of a single call. */
+    static RetryPolicy of(Retry retry, Call.Effect effect) {
+        if (retry == Retry.EACH_NODE_ONCE) {
+            return ONCE;
+        }
+        if (effect == Call.Effect.UNREPEATABLE) {
+            return WHILE_NOT_APPLIED;
+        }
+        return retry == Retry.ROUNDS ? UNTIL_KNOWN : FAIL_OVER;
+    }
+
     /** Whether the call goes on to the next endpoint, as long as one has not been tried. */
-    boolean passesOver(CallFailed failure) {
+    public boolean passesOver(CallFailed failure) {
         return switch (this) {
-            case ONCE, UNTIL_KNOWN -> failure.mayGoElsewhere();
+            case ONCE, UNTIL_KNOWN, WHILE_NOT_APPLIED -> failure.mayGoElsewhere();
+            case FAIL_OVER -> failure.mayGoElsewhere() || repeats(failure);
             // What did not fit beside the answers to other keys can fit without them.
             case BATCH -> failure.mayGoElsewhere() || failure.reason().equals("ANSWER_TOO_LARGE");
             case BATCH_UNTIL_KNOWN -> BATCH.passesOver(failure) || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
@@ -48,6 +67,8 @@ public enum RetryPolicy {
         return switch (this) {
             case ONCE, BATCH, WATCH_START -> false;
             case UNTIL_KNOWN -> !isRefused && failure.verdict() != RetryDecision.INTERNAL;
+            case FAIL_OVER -> UNTIL_KNOWN.repeats(failure) || failure.reason().equals("NO_CLUSTER");
+            case WHILE_NOT_APPLIED -> failure.verdict() == RetryDecision.NOT_APPLIED;
             case BATCH_UNTIL_KNOWN -> passesOver(failure);
             case TRANSFER, WATCH -> !isRefused || failure.reason().equals("NO_CLUSTER");
             case LEASE -> !failure.isOfEndedLease();
@@ -72,12 +93,12 @@ public enum RetryPolicy {
         return Duration.ofMillis(
                 switch (this) {
                     case ONCE, BATCH, WATCH_START -> 0;
-                    case UNTIL_KNOWN -> doubled(50, earlier);
+                    case UNTIL_KNOWN, WHILE_NOT_APPLIED -> doubled(50, earlier);
                     case BATCH_UNTIL_KNOWN -> 200;
                     case TRANSFER -> 250;
                     case WATCH -> 500;
                     case LEASE -> 100;
-                    case LOAD ->
+                    case FAIL_OVER, LOAD ->
                         Math.max(
                                 failure.retryAfter().map(Duration::toMillis).orElse(0L),
                                 halfToAllOf(doubled(25, earlier)));

@@ -39,7 +39,7 @@ final class TransportWarmUp {
                 .disableRetry()
                 .build();
         try {
-            var _ = HealthGrpc.newBlockingStub(nowhere)
+            var unused = HealthGrpc.newBlockingStub(nowhere)
                     .withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance());
         } catch (StatusRuntimeException expected) {

@@ -1,12 +1,13 @@
 /**
- * The client of the command line: endpoints with fail-over, deadlines, and failures with their outcome.
+ * The transport. It is no part of the API, and changes without notice.
  *
- * <p>{@link io.dotkv.client.call.Endpoint} names a node, {@link io.dotkv.client.internal.Channels} holds the
- * connections, {@link io.dotkv.client.internal.Client} makes single calls, {@link io.dotkv.client.Route}
- * carries many operations at once, {@link io.dotkv.client.internal.CallFailed} is how either fails.
+ * <p>A feature describes a {@link io.dotkv.client.internal.Call} and gives it to its {@link
+ * io.dotkv.client.internal.Caller}. {@code Admission} finds room for it. {@code RunningCall} makes the attempts that
+ * {@code Attempts} decides on by a {@code RetryPolicy}, at the nodes that {@code Discovery} puts first, through {@code
+ * Pipelines} or as a {@code UnaryAttempt}. A failed attempt is a {@code CallFailed}; the last one becomes the user's
+ * exception.
  */
 @NullMarked
 package io.dotkv.client.internal;
 
-import io.dotkv.client.call.Endpoint;
 import org.jspecify.annotations.NullMarked;

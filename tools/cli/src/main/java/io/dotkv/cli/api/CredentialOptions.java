@@ -2,7 +2,8 @@ package io.dotkv.cli.api;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.call.Credentials;
+import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Renewable;
 import io.dotkv.tls.PemFiles;
 import java.io.IOException;
@@ -70,8 +71,24 @@ public final class CredentialOptions {
         return text.strip();
     }
 
-    /** Credentials that follow their files; a usage error if those are not valid now. */
-    public Credentials read() {
+    /** Credentials that follow their files; a usage error if the token is not valid now. */
+    public Credentials get() {
+        String first = token();
+        refuse(
+                certs == null && !first.isEmpty(),
+                "a token is sent over TLS only; add --certs with the folder of ca.crt");
+        Credentials tls = certs == null ? Credentials.NONE : Credentials.certificates(certs);
+        if (first.isEmpty()) {
+            return tls;
+        }
+        // A pipe can be read only once.
+        return tokenFile != null && Files.isRegularFile(tokenFile)
+                ? tls.withTokenFile(tokenFile)
+                : tls.withToken(first);
+    }
+
+    /** The same for the transport; a usage error if the files are not valid now. */
+    public ChannelSecurity read() {
         String first = token();
         refuse(
                 certs == null && !first.isEmpty(),
@@ -81,8 +98,9 @@ public final class CredentialOptions {
         Renewable<String> followed = file != null && Files.isRegularFile(file)
                 ? new Renewable<>(first, _ -> tokenIn(file))
                 : Renewable.fixed(first);
+        io.dotkv.client.internal.Channels.quietLogs();
         try {
-            return certs == null ? Credentials.NONE : Credentials.following(certs, followed);
+            return certs == null ? ChannelSecurity.NONE : ChannelSecurity.following(certs, followed);
         } catch (IOException e) {
             throw new UsageException("--certs: " + e.getMessage());
         }

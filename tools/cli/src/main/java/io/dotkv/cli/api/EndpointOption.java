@@ -2,7 +2,9 @@ package io.dotkv.cli.api;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
+import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Endpoint;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -27,6 +29,16 @@ public final class EndpointOption {
 
     public CredentialOptions credentials() {
         return credentials;
+    }
+
+    /** The settings of a client of these endpoints, for {@link Connection#open}. */
+    public DotKv.Builder settings(Duration timeout) {
+        return Connection.to(endpoints, timeout, credentials.get());
+    }
+
+    /** A client that tries these endpoints in their order, each once. */
+    public DotKv open(Duration timeout) {
+        return Connection.open(settings(timeout));
     }
 
     /** The endpoints: at least one. */

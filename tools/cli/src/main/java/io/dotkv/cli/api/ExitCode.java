@@ -1,5 +1,9 @@
 package io.dotkv.cli.api;
 
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.NotAppliedException;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.internal.RetryDecision;
 
 /** The exit codes of commands. The numbers are part of the interface and do not change. */
@@ -84,6 +88,14 @@ public final class ExitCode {
     }
 
     /** The exit code of a failed call. */
+    public static int of(DotKvException failure) {
+        return switch (failure) {
+            case RefusedException _ -> REFUSED;
+            case NotAppliedException notApplied -> notApplied.isInternal() ? INTERNAL : UNAVAILABLE;
+            case UnknownOutcomeException _ -> UNKNOWN_OUTCOME;
+        };
+    }
+
     public static int of(RetryDecision verdict) {
         return switch (verdict) {
             case NOT_APPLIED -> UNAVAILABLE;

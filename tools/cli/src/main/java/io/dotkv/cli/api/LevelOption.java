@@ -27,6 +27,10 @@ public final class LevelOption {
                     + "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private Level level = Level.QUORUM;
 
+    public io.dotkv.client.call.Consistency level() {
+        return io.dotkv.client.call.Consistency.valueOf(level.name());
+    }
+
     /** The level as it travels. */
     public Consistency message() {
         return Consistency.valueOf(level.name());

@@ -28,7 +28,7 @@ final class TransferOptions {
     BackupTransfer open(BackupProgress progress) {
         UsageException.refuse(rateMib < 0, "--rate-mib is 0 or more, not " + rateMib);
         return new BackupTransfer(
-                client.open(),
+                client.openClient(),
                 patience,
                 rateMib == 0 ? Double.POSITIVE_INFINITY : Math.scalb((double) rateMib, 20),
                 progress);

@@ -38,7 +38,7 @@ final class ClusterLayoutCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             GetLayoutResponse layout =
                     client.read(ClusterServiceGrpc.getGetLayoutMethod(), GetLayoutRequest.getDefaultInstance());
             switch (output.form()) {

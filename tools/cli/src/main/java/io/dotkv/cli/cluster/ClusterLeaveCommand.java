@@ -47,7 +47,7 @@ final class ClusterLeaveCommand extends WriteCommand {
 
     @Override
     public Integer call() throws CallFailed, InterruptedException {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             refuse(client.endpoints().size() != 1, "choose the node that leaves with one --endpoint, not several");
             refuse(force && cancel, "--cancel lets the node stay, and --force lets it leave at once");
             refuse(wait && cancel, "--cancel lets the node stay, so there is nothing to --wait for");

@@ -86,7 +86,7 @@ final class ClusterMovesCommand extends WriteCommand {
         refuse(
                 wait && (action == Action.PAUSE || action == Action.ABORT),
                 "moves that are paused do not end, so --wait cannot be combined with " + action);
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (action != null || megabytes != null) {
                 say(client.write(ClusterServiceGrpc.getControlMovesMethod(), request()));
             }

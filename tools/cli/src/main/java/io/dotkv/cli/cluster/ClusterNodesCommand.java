@@ -61,7 +61,7 @@ final class ClusterNodesCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (watch) {
                 return watch(client);
             }

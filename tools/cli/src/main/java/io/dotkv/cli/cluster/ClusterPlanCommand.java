@@ -94,7 +94,7 @@ final class ClusterPlanCommand extends ConsoleCommand {
         if (replicas != null) {
             ClusterReplicasCommand.check(replicas);
         }
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             PlanLayoutResponse plan = client.read(ClusterServiceGrpc.getPlanLayoutMethod(), request());
             List<CopyPlan> copies = CopyPlan.of(plan, StorageSurvey.ask(ClusterSurvey.of(client)));
             long seconds = copies.stream()

@@ -41,7 +41,7 @@ final class ClusterRebalanceCommand extends WriteCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             List<String> objections = force ? List.of() : objections(client);
             if (!objections.isEmpty()) {
                 console.say(String.join(" ", objections) + " Nothing moves; --force overrides this.");

@@ -47,7 +47,7 @@ final class ClusterRemoveCommand extends WriteCommand {
     @Override
     public Integer call() throws CallFailed {
         refuse(node.isEmpty() == zone.isEmpty(), "give either a NODE or --zone");
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (zone.isEmpty()) {
                 say(client.write(
                         ClusterServiceGrpc.getRemoveMemberMethod(),

@@ -33,7 +33,7 @@ final class ClusterReplicasCommand extends WriteCommand {
     @Override
     public Integer call() throws CallFailed {
         check(replicas);
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             int partitions = client.write(
                             ClusterServiceGrpc.getSetReplicasMethod(),
                             SetReplicasRequest.newBuilder()

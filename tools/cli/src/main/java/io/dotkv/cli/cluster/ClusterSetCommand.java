@@ -36,7 +36,7 @@ final class ClusterSetCommand extends WriteCommand {
         refuse(!role.isGiven(), "nothing to change: give --zone or --capacity");
         UpdateMemberRequest request =
                 UpdateMemberRequest.newBuilder().setMember(role.of(node)).build();
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             int partitions = client.write(ClusterServiceGrpc.getUpdateMemberMethod(), request)
                     .getPartitions();
             console.say(node + " is changed. "

@@ -10,10 +10,10 @@ import io.dotkv.cli.cluster.ClusterStatusJson.ClusterSnapshot;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.security.SecurityReport;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.Client;
 import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.NodeReport;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
@@ -81,7 +81,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             int exitCode = report(client);
             while (watch && exitCode != ExitCode.REFUSED) {
                 console.out().flush();

@@ -86,7 +86,7 @@ public final class ScrubCommand extends ConsoleCommand {
                 .setBytesPerSecond((long) mibPerSecond * MIB)
                 .build();
         Optional<CallFailed> broken;
-        try (Client client = options.open();
+        try (Client client = options.openClient();
                 Progress progress = new Progress(console)) {
             broken = client.follow(ReplicationServiceGrpc.getScrubMethod(), request, news -> heard(news, progress));
         }

@@ -53,7 +53,7 @@ public final class HistoryCommand extends LookupCommand {
     @Override
     public Integer call() throws CallFailed {
         ChangePrinter printer = new ChangePrinter(console, output.form(), Optional.empty());
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (at != null) {
                 return show(client.read(
                         FeedServiceGrpc.getReadAtMethod(),

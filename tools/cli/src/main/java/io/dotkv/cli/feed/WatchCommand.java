@@ -136,7 +136,7 @@ public final class WatchCommand extends ConsoleCommand {
         String origin = source == null ? "/dotkv" : source.toASCIIString();
         ChangePrinter printer =
                 new ChangePrinter(console, output.form(), cloudEvents ? Optional.of(origin) : Optional.empty());
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (deleteGroup) {
                 client.repeat(
                         FeedServiceGrpc.getDeleteGroupMethod(),

@@ -1,5 +1,6 @@
 package io.dotkv.cli.format;
 
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.internal.CallFailed;
 
 /** A write with an unknown outcome, with the command that resolves it. */
@@ -8,6 +9,11 @@ public final class UnknownWrite extends Exception {
 
     public UnknownWrite(CallFailed failure, String requestId) {
         super(sentence(failure.sentence(), requestId), failure);
+        this.reason = failure.reason();
+    }
+
+    public UnknownWrite(UnknownOutcomeException failure, String requestId) {
+        super(sentence(String.valueOf(failure.getMessage()), requestId), failure);
         this.reason = failure.reason();
     }
 

@@ -27,7 +27,7 @@ public final class CallOptions {
         return output.form();
     }
 
-    public Client open() {
-        return client.open();
+    public Client openClient() {
+        return client.openClient();
     }
 }

@@ -73,7 +73,7 @@ public final class CombineCommand extends ConsoleCommand {
             request.addSets(
                     SetOperand.newBuilder().setRawKey(writing.bytes(key)).setRemoveWins(removeWins));
         }
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             show(client.read(ReplicationServiceGrpc.getCombineSetsMethod(), request.build()));
         }
         return ExitCode.OK;

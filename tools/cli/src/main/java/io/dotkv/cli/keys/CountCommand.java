@@ -50,7 +50,7 @@ public final class CountCommand extends ConsoleCommand {
     @Override
     public Integer call() throws CallFailed {
         refuse(limit < 0, "--limit is 0 or more, not " + limit);
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             long keys;
             try (Progress progress = new Progress(console)) {
                 long most = limit == 0 ? Long.MAX_VALUE : limit;

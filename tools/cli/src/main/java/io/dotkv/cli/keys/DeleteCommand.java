@@ -96,7 +96,7 @@ public final class DeleteCommand extends WriteCommand {
             return new ManyKeys(console, options).delete(items, this::request, write);
         }
         DeleteRequest request = request(items.getFirst(), write.requestId());
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             show(keys.getFirst(), write.call(client, ReplicationServiceGrpc.getDeleteMethod(), request));
         }
         return ExitCode.OK;
@@ -121,7 +121,7 @@ public final class DeleteCommand extends WriteCommand {
         refuse(
                 !yes && !dryRun && !console.screen().reads(),
                 "--prefix deletes many keys, and there is no terminal to ask for confirmation: add --yes");
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             PrefixDeletion deletion =
                     new PrefixDeletion(console, client, options.consistency(), ByteString.copyFromUtf8(beginning));
             if (dryRun) {

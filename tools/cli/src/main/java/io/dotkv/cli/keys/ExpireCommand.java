@@ -26,7 +26,7 @@ public abstract class ExpireCommand extends WriteCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             ExpireResponse response = client.write(
                     ReplicationServiceGrpc.getExpireMethod(),
                     request()

@@ -56,7 +56,7 @@ public final class ExplainCommand extends ConsoleCommand {
     public Integer call() throws CallFailed {
         ExplainRequest request =
                 ExplainRequest.newBuilder().setRawKey(key.bytes()).build();
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             ExplainResponse response = client.read(ReplicationServiceGrpc.getExplainMethod(), request);
             switch (output.form()) {
                 case JSON -> console.out().println(Json.of(response));

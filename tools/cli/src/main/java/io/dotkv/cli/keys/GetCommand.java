@@ -117,7 +117,7 @@ public final class GetCommand extends ConsoleCommand {
     }
 
     private int getOne(String key, GetRequest request) throws CallFailed, IOException {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             GetResponse response = client.read(ReplicationServiceGrpc.getGetMethod(), request);
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of(response));

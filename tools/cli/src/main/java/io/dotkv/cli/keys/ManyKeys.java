@@ -60,7 +60,7 @@ public final class ManyKeys {
     /** The same for all keys with a prefix that have a plain value. */
     public int getPrefix(ByteString prefix, int room) throws CallFailed {
         long keys = 0;
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             KeyScan scan = new KeyScan(client, options.consistency(), prefix, Form.FORM_UNSPECIFIED);
             while (scan.hasNext()) {
                 for (Entry entry : scan.next()) {
@@ -135,7 +135,7 @@ public final class ManyKeys {
             boolean untilKnown,
             BiConsumer<ByteString, R> show)
             throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             int next = 0;
             boolean isAvailable = true;
             while (next < items.size() && isAvailable) {

@@ -97,7 +97,7 @@ public final class PutCommand extends ConditionalCommand {
         }
         ByteString bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
         PutRequest request = request(new BatchItem(writing.bytes(words.getFirst()), bytes), write.requestId());
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             PutResponse response = write.call(client, ReplicationServiceGrpc.getPutMethod(), request);
             if (response.getConditionFailed()) {
                 return conditionFailed(response);

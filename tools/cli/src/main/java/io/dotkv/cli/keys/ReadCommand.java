@@ -43,7 +43,7 @@ public final class ReadCommand extends LookupCommand {
                 .setConsistency(options.consistency())
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
                 .build();
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             ReadResponse response = client.read(ReplicationServiceGrpc.getReadMethod(), request);
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of(response));

@@ -74,7 +74,7 @@ public final class ScanCommand extends ConsoleCommand {
         refuse(limit < 0, "--limit is 0 or more, not " + limit);
         boolean isStrict = strict.isGiven();
         boolean withoutValues = keysOnly || options.form() == Output.RAW;
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (isStrict) {
                 StrictKeyScan scan = new StrictKeyScan(client, prefix.bytes()).keysOnly(withoutValues);
                 list(

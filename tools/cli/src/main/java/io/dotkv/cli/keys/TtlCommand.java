@@ -42,7 +42,7 @@ public final class TtlCommand extends LookupCommand {
     @Override
     public Integer call() throws CallFailed {
         ReadResponse response;
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             response = client.read(
                     ReplicationServiceGrpc.getReadMethod(),
                     ReadRequest.newBuilder()

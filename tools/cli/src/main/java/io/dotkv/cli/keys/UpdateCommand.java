@@ -80,7 +80,7 @@ public final class UpdateCommand extends WriteCommand {
     @Override
     public Integer call() throws CallFailed, UnknownWrite {
         UpdateRequest request = request();
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             show(write.call(client, ReplicationServiceGrpc.getUpdateMethod(), request));
         }
         return ExitCode.OK;

@@ -7,10 +7,10 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.Client;
 import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.NodeReport;
 import io.dotkv.client.internal.RetryDecision;
 import io.dotkv.proto.node.v1.GetConfigRequest;
@@ -60,7 +60,7 @@ public final class NodeConfigCommand implements Runnable {
         public Integer call() throws CallFailed {
             List<GetConfigResponse> answers = new ArrayList<>();
             int exitCode = ExitCode.OK;
-            try (Client client = options.open()) {
+            try (Client client = options.openClient()) {
                 if (all) {
                     exitCode = askAll(client, answers);
                 } else {

@@ -2,9 +2,10 @@ package io.dotkv.cli.option;
 
 import io.dotkv.cli.api.CredentialOptions;
 import io.dotkv.cli.api.EndpointOption;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.Credentials;
+import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Client;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -22,11 +23,20 @@ public final class ClientOptions {
             description = "Total timeout per call, retries included: 500ms, 5s, 2m. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofSeconds(5);
 
-    public Client open() {
+    /** A client that tries the endpoints in their order, each once. */
+    public DotKv open() {
+        return endpoint.open(timeout);
+    }
+
+    public List<Endpoint> endpoints() {
+        return endpoint.all();
+    }
+
+    public Client openClient() {
         return new Client(endpoint.all(), timeout, credentials().read());
     }
 
-    public Client openOne(Endpoint only) {
+    public Client openClientOne(Endpoint only) {
         return new Client(List.of(only), timeout, credentials().read());
     }
 
@@ -39,7 +49,7 @@ public final class ClientOptions {
     }
 
     /** A client with other credentials than those of the options. */
-    public Client openWith(Credentials other) {
+    public Client openClientWith(ChannelSecurity other) {
         return new Client(endpoint.all(), timeout, other);
     }
 

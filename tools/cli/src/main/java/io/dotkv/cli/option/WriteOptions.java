@@ -1,12 +1,16 @@
 package io.dotkv.cli.option;
 
 import io.dotkv.cli.format.UnknownWrite;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.Client;
 import io.dotkv.client.internal.RetryDecision;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 
 /** The options of writes: their request id, and whether to retry. */
@@ -56,6 +60,15 @@ public final class WriteOptions {
             requestId = UUID.randomUUID().toString();
         }
         return requestId;
+    }
+
+    /** Makes the write through a view of the client that retries as the options say. */
+    public <R> R write(DotKv db, Function<DotKv, R> write) throws UnknownWrite {
+        try {
+            return write.apply(retry ? db.withRetry(Retry.ROUNDS) : db);
+        } catch (UnknownOutcomeException failure) {
+            throw new UnknownWrite(failure, requestId());
+        }
     }
 
     public <Q, R> R call(Client client, MethodDescriptor<Q, R> method, Q request) throws CallFailed, UnknownWrite {

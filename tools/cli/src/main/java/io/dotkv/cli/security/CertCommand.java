@@ -8,8 +8,8 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
@@ -162,7 +162,7 @@ public final class CertCommand extends GroupCommand {
                     .addAllHosts(hosts)
                     .setPublicKey(ByteString.copyFrom(key.getPublic().getEncoded()))
                     .build();
-            try (Client client = options.openWith(Credentials.of(trust, ""))) {
+            try (Client client = options.openClientWith(ChannelSecurity.of(trust, ""))) {
                 TlsFiles.write(
                         out,
                         roots,

@@ -46,7 +46,7 @@ public abstract class PolicyCommand extends WriteCommand {
 
     @Override
     public final Integer call() throws CallFailed, IOException {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             run(client);
         }
         return ExitCode.OK;

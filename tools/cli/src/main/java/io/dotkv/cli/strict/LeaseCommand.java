@@ -48,7 +48,7 @@ public final class LeaseCommand extends ConditionalCommand {
 
     @Override
     public Integer call() throws CallFailed {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             switch (words.getFirst() + "/" + (words.size() - 1)) {
                 case "grant/0" -> console.out().println(KeptLease.grant(client, ttl));
                 case "keep-alive/1" ->

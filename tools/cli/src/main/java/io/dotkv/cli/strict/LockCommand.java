@@ -112,7 +112,7 @@ public final class LockCommand extends ConsoleCommand {
         UsageException.refuse(
                 ttl.compareTo(SHORTEST_TTL) < 0 || holders < 1, "--ttl is at least 2s, and --holders at least 1");
         UsageException.refuse(noWait && wait != null, "give either --wait or --no-wait");
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             if (command.isEmpty()) {
                 return show(client.read(
                         LockServiceGrpc.getGetHoldersMethod(),

@@ -44,7 +44,7 @@ public final class NextCommand extends ConsoleCommand {
                 count < 1 || calls < 1 || cache < 0, "--count, --calls and --cache take positive numbers");
         NextRequest.Builder request =
                 NextRequest.newBuilder().setName(name).setCount(count).setCache(cache);
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             for (long call = 0; call < calls; call++) {
                 NextResponse numbers = client.repeat(StrictServiceGrpc.getNextMethod(), request.build());
                 request.setAfter(numbers.getLast());

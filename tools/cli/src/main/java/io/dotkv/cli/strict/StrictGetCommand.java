@@ -36,7 +36,7 @@ final class StrictGetCommand extends LookupCommand {
 
     @Override
     public Integer call() throws CallFailed, IOException {
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             Entry entry = client.read(
                             StrictServiceGrpc.getGetMethod(),
                             GetRequest.newBuilder().setKey(key).build())

@@ -55,7 +55,7 @@ abstract class StrictWriteCommand extends ConditionalCommand {
                 .setRequestId(requestId)
                 .mergeFrom(request().build())
                 .build();
-        try (Client client = options.open()) {
+        try (Client client = options.openClient()) {
             return show(client.writeUntilKnown(StrictServiceGrpc.getBatchMethod(), request));
         } catch (CallFailed failure) {
             if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {

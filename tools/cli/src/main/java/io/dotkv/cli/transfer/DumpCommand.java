@@ -120,7 +120,8 @@ public final class DumpCommand extends ConsoleCommand {
                     "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
             return ExitCode.REFUSED;
         }
-        try (Client client = local ? options.openOne(options.only("--local looks at one node")) : options.open()) {
+        try (Client client =
+                local ? options.openClientOne(options.only("--local looks at one node")) : options.openClient()) {
             EntrySource source = source(client);
             for (boolean isFirst = true; source.hasNext(); isFirst = false) {
                 List<DumpEntry> page = source.nextPage();

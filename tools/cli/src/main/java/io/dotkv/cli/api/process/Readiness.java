@@ -1,9 +1,9 @@
 package io.dotkv.cli.api.process;
 
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.internal.ChannelSecurity;
+import io.dotkv.client.internal.Client;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -27,7 +27,7 @@ public final class Readiness {
     }
 
     private static Client clientOf(Endpoint endpoint) {
-        return new Client(List.of(endpoint), ANSWER, Credentials.NONE);
+        return new Client(List.of(endpoint), ANSWER, ChannelSecurity.NONE);
     }
 
     private static boolean serves(Client client) {

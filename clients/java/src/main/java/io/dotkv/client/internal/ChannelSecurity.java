@@ -1,5 +1,7 @@
 package io.dotkv.client.internal;
 
+import io.dotkv.client.call.Credentials;
+import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.TlsFiles;
 import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
@@ -7,12 +9,14 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** How a client trusts nodes and proves who it is. Any thread. */
-public final class Credentials {
+public final class ChannelSecurity {
     /** Without TLS. */
-    public static final Credentials NONE = new Credentials(NettyChannelBuilder::usePlaintext);
+    public static final ChannelSecurity NONE = new ChannelSecurity(NettyChannelBuilder::usePlaintext);
 
     private final UnaryOperator<NettyChannelBuilder> setUp;
 
@@ -28,19 +32,45 @@ public final class Credentials {
         }
     }
 
-    private Credentials(UnaryOperator<NettyChannelBuilder> setUp) {
+    private ChannelSecurity(UnaryOperator<NettyChannelBuilder> setUp) {
         this.setUp = setUp;
     }
 
+    /** Reads the files of the credentials. */
+    static ChannelSecurity of(Credentials credentials) throws IOException {
+        if (!credentials.hasTls()) {
+            return NONE;
+        }
+        Path file = credentials.tokenFile().orElse(null);
+        Renewable<String> token =
+                Renewable.fixed(file == null ? credentials.token().orElse("") : tokenIn(file));
+        // A pipe can be read only once.
+        if (file != null && Files.isRegularFile(file)) {
+            token = new Renewable<>(token.recent(), former -> tokenIn(file));
+        }
+        if (credentials.folder().isPresent()) {
+            return following(credentials.folder().get(), token);
+        }
+        TlsFiles trust = new TlsFiles(credentials.authorities(), List.of(), Optional.empty());
+        return of(Renewable.fixed(new ClientTls("", trust.clientContext())), token);
+    }
+
+    private static String tokenIn(Path file) throws IOException {
+        String token = PemFiles.read(file).strip();
+        if (!token.matches("[!-~]+")) {
+            throw new IOException(file + " has no token, which is one word of ASCII characters");
+        }
+        return token;
+    }
+
     /** With TLS, and with a token unless that is empty. */
-    public static Credentials of(TlsFiles files, String token) throws IOException {
+    public static ChannelSecurity of(TlsFiles files, String token) throws IOException {
         Channels.quietLogs();
         return of(Renewable.fixed(new ClientTls("", files.clientContext())), Renewable.fixed(token));
     }
 
     /** The same with a folder of certificates, which is read again for each connection. */
-    public static Credentials following(Path folder, Renewable<String> token) throws IOException {
-        Channels.quietLogs();
+    public static ChannelSecurity following(Path folder, Renewable<String> token) throws IOException {
         // A key may come through a pipe, which can be read only once.
         Path key = folder.resolve(TlsFiles.KEY);
         if (Files.exists(key) && !Files.isRegularFile(key)) {
@@ -53,8 +83,8 @@ public final class Credentials {
                 token);
     }
 
-    private static Credentials of(Renewable<ClientTls> tls, Renewable<String> token) {
-        return new Credentials(builder -> {
+    private static ChannelSecurity of(Renewable<ClientTls> tls, Renewable<String> token) {
+        return new ChannelSecurity(builder -> {
             CredentialsInUse inUse = new CredentialsInUse(tls, token);
             InternalNettyChannelBuilder.setProtocolNegotiatorFactory(builder, () -> inUse);
             return builder.intercept(inUse);

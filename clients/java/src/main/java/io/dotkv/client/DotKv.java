@@ -1,0 +1,170 @@
+package io.dotkv.client;
+
+import io.dotkv.client.call.Credentials;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.internal.Caller;
+import io.dotkv.client.internal.ClientSettings;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A client of one cluster. Make one for the whole program, and close it at the end.
+ *
+ * <pre>{@code
+ * try (DotKv db = DotKv.connect("localhost:3001")) {
+ *     db.keys().put("greeting", "hello");
+ * }
+ * }</pre>
+ *
+ * <p>It finds the other nodes, sends each call to a replica of its key, and retries through another node what is safe
+ * to retry. A call that fails nevertheless throws a {@link DotKvException}.
+ *
+ * <p>Threading: any thread. The stages of asynchronous calls complete on the client's one I/O thread, so what depends
+ * on them must not block, or must run on an executor.
+ */
+public final class DotKv implements AutoCloseable {
+    private final Caller caller;
+    private final boolean isBorrowed;
+
+    private DotKv(Caller caller, boolean isBorrowed) {
+        this.caller = caller;
+        this.isBorrowed = isBorrowed;
+    }
+
+    /**
+     * A client with the default settings. It also succeeds while no node is up.
+     *
+     * @param endpoints one or more nodes, as {@code host:port,host:port}
+     */
+    public static DotKv connect(String endpoints) {
+        return builder().endpoints(endpoints).build();
+    }
+
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** The same client with another timeout for each call. */
+    public DotKv withTimeout(Duration timeout) {
+        return new DotKv(caller.withTimeout(timeout), isBorrowed);
+    }
+
+    /** The same client with a fixed timeout for each attempt of a call, in place of a share of the call's. */
+    public DotKv withAttemptTimeout(Duration timeout) {
+        return new DotKv(caller.withAttemptTimeout(timeout), isBorrowed);
+    }
+
+    /** The same client with other rules for retries. */
+    public DotKv withRetry(Retry retry) {
+        return new DotKv(caller.withRetry(retry), isBorrowed);
+    }
+
+    /** The same client, calling this node and no other. */
+    public DotKv at(Endpoint node) {
+        return at(List.of(node));
+    }
+
+    /** The same client, calling these nodes in this order, and no others. */
+    public DotKv at(List<Endpoint> nodes) {
+        return new DotKv(caller.at(nodes), isBorrowed);
+    }
+
+    /** The same client for code that closes what it gets: its {@link #close} does nothing. */
+    public DotKv borrowed() {
+        return new DotKv(caller, true);
+    }
+
+    /** The nodes that calls can go to now: those that were given, and those that were found. */
+    public List<Endpoint> endpoints() {
+        return caller.endpoints();
+    }
+
+    /** Fails the calls in flight, and closes the connections, also for all views of this client. */
+    @Override
+    public void close() {
+        if (!isBorrowed) {
+            caller.close();
+        }
+    }
+
+    /** The settings of a client. Only the endpoints are required. */
+    public static final class Builder {
+        private List<Endpoint> endpoints = List.of();
+        private Credentials credentials = Credentials.NONE;
+        private Duration timeout = Duration.ofSeconds(20);
+        private Retry retry = Retry.FAIL_OVER;
+        private boolean discovery = true;
+        private boolean pipelining = true;
+        private int maxInFlight = 1024;
+        private long maxPendingBytes = 64 << 20;
+
+        private Builder() {}
+
+        /** Nodes of one cluster, as {@code host:port,host:port}. */
+        public Builder endpoints(String endpoints) {
+            return endpoints(Endpoint.parseAll(endpoints));
+        }
+
+        public Builder endpoints(List<Endpoint> endpoints) {
+            this.endpoints = endpoints.stream().distinct().toList();
+            return this;
+        }
+
+        /** Default: none, and no TLS. */
+        public Builder credentials(Credentials credentials) {
+            this.credentials = credentials;
+            return this;
+        }
+
+        /** For each call with all its attempts. Default: 20 s. */
+        public Builder timeout(Duration timeout) {
+            this.timeout = timeout;
+            return this;
+        }
+
+        /** Default: {@link Retry#FAIL_OVER}. */
+        public Builder retry(Retry retry) {
+            this.retry = retry;
+            return this;
+        }
+
+        /**
+         * Whether the client finds the other nodes, prefers the replicas of a key, and avoids nodes that have failed.
+         * Otherwise each call tries the given endpoints in their order. Default: true.
+         */
+        public Builder discovery(boolean discovery) {
+            this.discovery = discovery;
+            return this;
+        }
+
+        /** Whether small calls share one stream to each node, which is faster than single calls. Default: true. */
+        public Builder pipelining(boolean pipelining) {
+            this.pipelining = pipelining;
+            return this;
+        }
+
+        /** How many calls are sent at once. Further ones wait within their timeout. Default: 1,024. */
+        public Builder maxInFlight(int calls) {
+            this.maxInFlight = calls;
+            return this;
+        }
+
+        /**
+         * How much memory the calls in flight and those that wait may take. Further ones fail at once, with the reason
+         * {@code CLIENT_OVERLOADED}. Default: 64 MiB.
+         */
+        public Builder maxPendingBytes(long bytes) {
+            this.maxPendingBytes = bytes;
+            return this;
+        }
+
+        /** @throws UncheckedIOException if a file of the credentials cannot be used */
+        public DotKv build() {
+            ClientSettings settings =
+                    new ClientSettings(endpoints, credentials, discovery, pipelining, maxInFlight, maxPendingBytes);
+            return new DotKv(Caller.connect(settings, timeout, retry), false);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.dotkv.client.data;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import com.google.gson.Strictness;
+
+/** JSON in UTF-8. */
+final class JsonCodec<T> implements Codec<T> {
+    private static final Gson GSON = new GsonBuilder()
+            .disableHtmlEscaping()
+            .setStrictness(Strictness.STRICT)
+            .create();
+
+    private final Class<T> type;
+
+    JsonCodec(Class<T> type) {
+        this.type = type;
+    }
+
+    @Override
+    public Bytes encode(T value) {
+        try {
+            return Bytes.of(GSON.toJson(value));
+        } catch (JsonParseException unfit) {
+            throw new IllegalArgumentException(type.getName() + " cannot be written as JSON", unfit);
+        }
+    }
+
+    @Override
+    public T decode(Bytes bytes) {
+        T value;
+        try {
+            value = GSON.fromJson(Codec.text().decode(bytes), type);
+        } catch (JsonParseException unfit) {
+            throw new IllegalArgumentException("the stored value is not the JSON of a " + type.getName(), unfit);
+        }
+        if (value == null) {
+            throw new IllegalArgumentException("the stored value is empty or null, not a " + type.getName());
+        }
+        return value;
+    }
+}
