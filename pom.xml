@@ -34,6 +34,7 @@
     <module>tools/cli</module>
     <module>tools/bench</module>
     <module>node/server</module>
+    <module>node/discovery</module>
     <module>node/security</module>
     <module>node/telemetry</module>
     <module>simulation</module>
@@ -193,6 +194,11 @@
       <dependency>
         <groupId>io.dotkv</groupId>
         <artifactId>server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>discovery</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

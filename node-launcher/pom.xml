@@ -74,6 +74,10 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>discovery</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>security</artifactId>
     </dependency>
     <dependency>

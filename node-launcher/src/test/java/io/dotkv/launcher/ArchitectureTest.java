@@ -64,6 +64,7 @@ class ArchitectureTest {
                             "io.dotkv..system..",
                             "io.dotkv.storage.identity..",
                             "io.dotkv.storage.api.provider..",
+                            "io.dotkv.discovery..",
                             "io.dotkv.engine.."))
             .toArray(String[]::new);
 
@@ -111,6 +112,7 @@ class ArchitectureTest {
             entry("cli", "kernel proto wire tls client"),
             entry("bench", "proto client cli"),
             entry("server", "kernel proto wire tls"),
+            entry("discovery", "wire tls"),
             entry("security", "kernel proto wire tls cluster replication server"),
             entry("telemetry", "kernel proto wire tls storage gossip cluster replication server security"),
             entry(
@@ -118,7 +120,7 @@ class ArchitectureTest {
                     "kernel storage gossip cluster replication node engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
-                    "kernel proto wire tls storage gossip cluster replication node client cli bench server security telemetry simulation"));
+                    "kernel proto wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
 
     /** One has only generated classes, the other only tests. */
     private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "system-tests");

@@ -48,16 +48,21 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
     /**
      * How the node joins a cluster or forms one.
      *
-     * @param seeds {@code host:port} of cluster layers to join through; a host may stand for several addresses, and the
+     * @param seeds what {@link ClusterTransport#resolve} turns into addresses of cluster layers to join through; the
      *     node itself may be among them
      * @param expect how many nodes must meet to form the cluster; the same on all, and more than half of the nodes that
      *     are started before it has formed
      * @param partitions the number of partitions of a cluster that this node forms, a power of two, default 256
      * @param replicas how many replicas each partition of a cluster that this node forms is to have, default 3
+     * @param discovered those of the seeds that a discovery service answers. Their addresses change, and an answer may
+     *     be empty, partial or wrong
+     * @param isJoinOnly whether the node never proposes a formation, default false
      */
-    public record Forming(List<String> seeds, int expect, int partitions, int replicas) {
+    public record Forming(
+            List<String> seeds, int expect, int partitions, int replicas, List<String> discovered, boolean isJoinOnly) {
         public Forming {
             seeds = List.copyOf(seeds);
+            discovered = List.copyOf(discovered);
             if (expect < 1 || expect > Formation.MAX_MEMBERS) {
                 throw new IllegalArgumentException(
                         "a cluster is formed by 1 to " + Formation.MAX_MEMBERS + " nodes, not " + expect);
@@ -68,9 +73,24 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
             }
         }
 
+        /** With seeds that are all addresses. */
+        public Forming(List<String> seeds, int expect, int partitions, int replicas) {
+            this(seeds, expect, partitions, replicas, List.of(), false);
+        }
+
+        /** The same where some of the seeds are discovered. */
+        public Forming withDiscovered(List<String> some) {
+            return new Forming(seeds, expect, partitions, replicas, some, isJoinOnly);
+        }
+
+        /** The same for a node that only joins, or may also form. */
+        public Forming withJoinOnly(boolean only) {
+            return new Forming(seeds, expect, partitions, replicas, discovered, only);
+        }
+
         /** The same for clusters with another layout. */
         public Forming withLayout(int otherPartitions, int otherReplicas) {
-            return new Forming(seeds, expect, otherPartitions, otherReplicas);
+            return new Forming(seeds, expect, otherPartitions, otherReplicas, discovered, isJoinOnly);
         }
     }
 

@@ -16,9 +16,9 @@ public interface ClusterTransport {
     ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos);
 
     /**
-     * The addresses that a seed stands for: one {@code host:port} for each address that its host name has.
+     * The addresses that a seed stands for now, each a {@code host:port}; at most a few dozen.
      *
-     * @return completes on any thread, within a few seconds; fails when the name is not known
+     * @return completes on any thread, within a few seconds; fails when the seed cannot be looked up
      */
     CompletionStage<List<String>> resolve(String seed);
 }

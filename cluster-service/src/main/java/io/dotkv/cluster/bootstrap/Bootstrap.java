@@ -62,8 +62,31 @@ public final class Bootstrap {
         ContactSchedule.Destinations due = contacts.tick(table, formation().isPresent(), now);
         return Stream.<BootstrapEffect>concat(
                         due.addresses().stream().map(BootstrapEffect.Contact::new),
-                        due.seeds().stream().map(BootstrapEffect.ContactSeed::new))
+                        due.seeds().stream()
+                                .map(seed -> contacts.isDiscovered(seed)
+                                        ? new BootstrapEffect.LookUp(seed)
+                                        : new BootstrapEffect.ContactSeed(seed)))
                 .toList();
+    }
+
+    /**
+     * A discovery service has listed these addresses. A member talks only to members there: a wrong answer could else
+     * draw a stranger into the cluster, or lead to a node of the same name, whose refusal would stop this one.
+     */
+    public List<BootstrapEffect> onLookUp(String seed, List<String> addresses) {
+        if (addresses.isEmpty()) {
+            report.failed(seed, "it lists no address");
+        }
+        boolean formed = formation().isPresent();
+        return contacts.found(seed, addresses, table, formed).stream()
+                .<BootstrapEffect>map(formed ? BootstrapEffect.Contact::new : BootstrapEffect.ContactDiscovered::new)
+                .toList();
+    }
+
+    /** A discovery service gave no answer. */
+    public void onLookUpFailure(String seed, Throwable failure) {
+        report.failed(seed, String.valueOf(failure.getMessage()));
+        var _ = contacts.found(seed, List.of(), table, formation().isPresent());
     }
 
     /** Proposes a formation, if it is this node's turn to, and tells people when there is none for long. */
@@ -71,7 +94,10 @@ public final class Bootstrap {
         List<BootstrapEffect> effects = new ArrayList<>();
         report.tick(contacts, formation().isPresent(), table, now)
                 .ifPresent(line -> effects.add(new BootstrapEffect.Warn(line)));
-        if (formation().isPresent() || !hasMet()) {
+        if (formation().isPresent()
+                || !hasMet()
+                || settings.forming().isJoinOnly()
+                || !contacts.awaited().isEmpty()) {
             return effects;
         }
         List<NodeId> alive = table.alive().stream().map(Member::node).toList();

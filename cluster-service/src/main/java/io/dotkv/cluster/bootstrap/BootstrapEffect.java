@@ -24,6 +24,12 @@ public sealed interface BootstrapEffect {
     /** Resolve the seed and exchange state with whoever is at its addresses. */
     record ContactSeed(String seed) implements External {}
 
+    /** Resolve a discovered seed, and report its addresses. */
+    record LookUp(String seed) implements External {}
+
+    /** Exchange state with whoever is at a discovered address, also if that is in no cluster. */
+    record ContactDiscovered(String address) implements External {}
+
     /** Send a step of forming and report the answer. */
     record SendStep(Member founder, FormStep step) implements External {}
 

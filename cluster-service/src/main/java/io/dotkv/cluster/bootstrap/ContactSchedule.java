@@ -8,6 +8,7 @@ import io.dotkv.cluster.membership.Now;
 import io.dotkv.cluster.membership.RandomChoice;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when to exchange state with which node: with all seeds and known members until the first one answers, then
- * with a random live member whose state has differed for longer than gossip needs. One thread.
+ * with a random live member whose state has differed for longer than gossip needs. Discovered seeds are asked again
+ * until the cluster has formed, and then whenever a member is missing, which may have another address by now. One
+ * thread.
  */
 final class ContactSchedule {
     private static final long FIRST_PAUSE_NANOS = 200_000_000;
@@ -28,11 +31,13 @@ final class ContactSchedule {
     private static final long SPREAD_NANOS_PER_DOUBLING = 300_000_000;
     private static final int MEMBERS_PER_JOIN = 8;
     private static final int SEEDS_PER_JOIN = 16;
+    private static final int DISCOVERED_PER_RECONNECT = 3;
 
     private final ClusterSettings settings;
     private final RandomSource random;
     private final Map<String, Set<NodeId>> answeredAt = new LinkedHashMap<>();
     private final Set<String> underWay = new LinkedHashSet<>();
+    private final DiscoveredSeeds discovered;
     private boolean joined;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long nextJoinNanos;
@@ -44,6 +49,7 @@ final class ContactSchedule {
     ContactSchedule(ClusterSettings settings, RandomSource random) {
         this.settings = settings;
         this.random = random;
+        this.discovered = new DiscoveredSeeds(settings.forming().discovered());
     }
 
     /** Where to go now. */
@@ -87,7 +93,7 @@ final class ContactSchedule {
         long averageNanos = formed ? settings.exchange().reconnectNanos() : FORMING_INTERVAL_NANOS;
         nextReconnectNanos = now.nanos() + RandomChoice.around(averageNanos, random);
         List<String> unmetSeeds = settings.forming().seeds().stream()
-                .filter(seed -> isUnmet(seed, table))
+                .filter(seed -> isDiscovered(seed) ? !formed || missesMember(table) : isUnmet(seed, table))
                 .toList();
         seeds.addAll(RandomChoice.choose(unmetSeeds, formed ? 1 : SEEDS_PER_JOIN, random));
         List<Member> dead = table.gone().stream()
@@ -95,6 +101,36 @@ final class ContactSchedule {
                         member.health() == Health.DEAD && !member.node().equals(settings.self()))
                 .toList();
         RandomChoice.choose(dead, 1, random).forEach(member -> addresses.add(member.clusterAddress()));
+    }
+
+    private static boolean missesMember(MemberTable table) {
+        return table.gone().stream().anyMatch(member -> table.departure(member).isEmpty());
+    }
+
+    boolean isDiscovered(String seed) {
+        return discovered.contains(seed);
+    }
+
+    /** The look-up of a discovered seed is over; the addresses to go to now. */
+    List<String> found(String seed, List<String> addresses, MemberTable table, boolean formed) {
+        underWay.remove(seed);
+        List<String> due = new ArrayList<>(formed ? addresses : discovered.found(seed, addresses));
+        due.removeAll(underWay);
+        if (formed) {
+            due.remove(table.own().clusterAddress());
+            if (joined) {
+                table.liveOthers().forEach(member -> due.remove(member.clusterAddress()));
+            }
+        }
+        List<String> chosen =
+                formed ? RandomChoice.choose(due, joined ? DISCOVERED_PER_RECONNECT : SEEDS_PER_JOIN, random) : due;
+        underWay.addAll(chosen);
+        return chosen;
+    }
+
+    /** What has to answer before this node forms a cluster: discovered seeds, and their addresses. */
+    List<String> awaited() {
+        return discovered.awaited();
     }
 
     private boolean isUnmet(String seed, MemberTable table) {
@@ -141,6 +177,7 @@ final class ContactSchedule {
         if (settings.forming().seeds().contains(where)) {
             answeredAt.computeIfAbsent(where, seed -> new LinkedHashSet<>()).add(who);
         }
+        discovered.answered(where);
         boolean first = !joined && !who.equals(settings.self());
         joined |= first;
         return first;
@@ -160,6 +197,7 @@ final class ContactSchedule {
         return joined
                 || (table.size() == 1
                         && settings.forming().seeds().stream()
+                                .filter(seed -> !isDiscovered(seed))
                                 .allMatch(seed ->
                                         answeredAt.getOrDefault(seed, Set.of()).contains(settings.self())));
     }

@@ -54,6 +54,14 @@ final class JoinReport {
                         + settings.forming().seeds() + ".";
         String because = reasons.isEmpty() ? "" : " Last reasons: " + reasons + ".";
         reasons.clear();
-        return Optional.of(line + because + " It goes on trying.");
+        return Optional.of(line + (formed ? "" : obstacle(contacts)) + because + " It goes on trying.");
+    }
+
+    private String obstacle(ContactSchedule contacts) {
+        if (settings.forming().isJoinOnly()) {
+            return " This node only joins a cluster that exists.";
+        }
+        List<String> awaited = contacts.awaited();
+        return awaited.isEmpty() ? "" : " It forms no cluster until these have answered: " + awaited + ".";
     }
 }

@@ -109,10 +109,13 @@ final class EffectExecutor {
 
     private void carry(BootstrapEffect.External effect) {
         switch (effect) {
-            case BootstrapEffect.Contact(String address) ->
-                exchange(address, anyMemberAt(address), node.knowledge())
-                        .whenComplete((done, failure) ->
-                                loop.later(now -> node.bootstrap().onContactOver(address)));
+            case BootstrapEffect.Contact(String address) -> contact(address, anyMemberAt(address));
+            case BootstrapEffect.ContactDiscovered(String address) -> contact(address, seedAt(address));
+            case BootstrapEffect.LookUp(String seed) ->
+                loop.report(
+                        ports.transport().resolve(seed),
+                        (addresses, now) -> node.ofBootstrap(node.bootstrap().onLookUp(seed, addresses), now),
+                        (failure, now) -> node.bootstrap().onLookUpFailure(seed, failure));
             case BootstrapEffect.ContactSeed contact -> send(contact);
             case BootstrapEffect.SendStep send ->
                 loop.report(
@@ -175,6 +178,12 @@ final class EffectExecutor {
                 (found, now) -> node.ofMembership(node.probing().onHelperAnswer(ask.target(), true, found, now), now),
                 (failure, now) -> node.ofMembership(
                         node.probing().onHelperAnswer(ask.target(), false, Optional.empty(), now), now));
+    }
+
+    private void contact(String address, ClusterPeer peer) {
+        exchange(address, peer, node.knowledge())
+                .whenComplete(
+                        (done, failure) -> loop.later(now -> node.bootstrap().onContactOver(address)));
     }
 
     private void send(BootstrapEffect.ContactSeed contact) {

@@ -130,7 +130,7 @@ public final class MemberTable {
     }
 
     /** That this life of a node is a member no more, if it is so. */
-    Optional<DepartedMember> departure(Member member) {
+    public Optional<DepartedMember> departure(Member member) {
         return agreement == null ? Optional.empty() : agreement.state().departure(member.node(), member.instance());
     }
 

@@ -58,7 +58,8 @@ final class InProcessNode implements AutoCloseable {
                 new ClusterPorts(
                         store,
                         gossip,
-                        new GrpcClusterTransport((_, to) -> channel(to), Runnable::run),
+                        new GrpcClusterTransport(
+                                (_, to) -> channel(to), seed -> CompletableFuture.completedStage(List.of(seed))),
                         new ProtoMemberFormat(),
                         clock,
                         scheduler,

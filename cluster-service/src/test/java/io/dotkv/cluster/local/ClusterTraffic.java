@@ -27,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gossip and cluster calls of a {@link SimulatedCluster} on a {@link SimulatedNetwork}. It counts the bytes of the
@@ -41,7 +43,9 @@ public final class ClusterTraffic {
     private final Map<String, List<String>> names = new HashMap<>();
     private boolean counting;
     private boolean gossipIsDown;
+    private @Nullable UnaryOperator<String> clusterIdAt;
     private int exchanges;
+    private int lookUps;
     private long clusterBytes;
     private long gossipBytes;
 
@@ -108,6 +112,16 @@ public final class ClusterTraffic {
         gossipIsDown = down;
     }
 
+    /** From now on an exchange for the nodes of a cluster reaches no other node, as in the real transport. */
+    void checkClusters(UnaryOperator<String> ofAddress) {
+        clusterIdAt = ofAddress;
+    }
+
+    /** How many seeds were resolved. */
+    int lookUps() {
+        return lookUps;
+    }
+
     /** How many exchanges of state were begun. */
     int exchanges() {
         return exchanges;
@@ -160,11 +174,12 @@ public final class ClusterTraffic {
         return new ClusterTransport() {
             @Override
             public ClusterPeer at(NodeIdentity meant, String address, long timeoutNanos) {
-                return new Way(from, address, timeoutNanos);
+                return new Way(from, meant.clusterId(), address, timeoutNanos);
             }
 
             @Override
             public CompletionStage<List<String>> resolve(String seed) {
+                lookUps++;
                 return CompletableFuture.completedStage(names.getOrDefault(seed, List.of(seed)));
             }
         };
@@ -172,10 +187,12 @@ public final class ClusterTraffic {
 
     private final class Way implements ClusterPeer {
         private final StallingProcess from;
+        private final String clusterId;
         private final String address;
         private final long timeoutNanos;
 
-        private Way(StallingProcess from, String address, long timeoutNanos) {
+        private Way(StallingProcess from, String clusterId, String address, long timeoutNanos) {
+            this.clusterId = clusterId;
             this.from = from;
             this.address = address;
             this.timeoutNanos = timeoutNanos;
@@ -209,7 +226,15 @@ public final class ClusterTraffic {
         public CompletionStage<Knowledge> exchange(Knowledge knowledge) {
             exchanges++;
             countCluster(knowledge, ClusterWire::sizeBytes);
-            return send(target -> target.exchange(knowledge), ClusterWire::sizeBytes);
+            return send(
+                    target -> isMeant()
+                            ? target.exchange(knowledge)
+                            : CompletableFuture.failedStage(new IOException("a stranger")),
+                    ClusterWire::sizeBytes);
+        }
+
+        private boolean isMeant() {
+            return clusterIdAt == null || clusterId.isEmpty() || clusterId.equals(clusterIdAt.apply(address));
         }
 
         @Override

@@ -103,6 +103,11 @@ public final class SimulatedCluster {
         return format;
     }
 
+    /** For the nodes that are added from now on. */
+    void adjust(UnaryOperator<ClusterSettings> other) {
+        adjustment = other;
+    }
+
     UnaryOperator<ClusterSettings> adjustment() {
         return adjustment;
     }

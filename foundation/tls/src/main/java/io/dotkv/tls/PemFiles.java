@@ -70,7 +70,7 @@ public final class PemFiles {
     }
 
     /** The key of this certificate, in PKCS #8, PKCS #1 or SEC 1. */
-    static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
+    public static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
         String text = read(file);
         Matcher usual = PKCS_8.matcher(text);
         try {

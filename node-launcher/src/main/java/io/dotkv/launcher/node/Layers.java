@@ -6,6 +6,7 @@ import io.dotkv.cluster.grpc.GrpcClusterTransport;
 import io.dotkv.cluster.grpc.RemoteCluster;
 import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.cluster.system.FileClusterStore;
+import io.dotkv.discovery.Discovery;
 import io.dotkv.gossip.api.Gossip;
 import io.dotkv.gossip.api.Peer;
 import io.dotkv.gossip.grpc.GossipGrpcService;
@@ -200,8 +201,9 @@ final class Layers {
 
     /** A call for a named member has cluster and node in its message, too. Any other needs a node of the cluster. */
     private Channel clusterChannel(NodeIdentity meant, String address) {
-        return ports.channels()
-                .to(meant, address, meant.node().isEmpty() ? Identifications.CLUSTER : Identification.BY_HEADERS);
+        return meant.node().isEmpty()
+                ? ports.channels().toAny(meant, address, Identifications.CLUSTER)
+                : ports.channels().to(meant, address, Identification.BY_HEADERS);
     }
 
     private Channel replicationChannel(NodeId node, String address) {
@@ -220,11 +222,14 @@ final class Layers {
                 settings.data().resolve("cluster"), settings.storage().acceptsCopy());
         store.lock();
         assembly.onClose(() -> release(store));
+        Discovery discovery = new Discovery(settings.joining().discovery());
+        assembly.onStart(() -> discovery.register(settings.name().name(), settings.advertise()));
+        assembly.onClose(discovery::close);
         cluster = assembly.cluster(
                 settings.cluster(),
                 store,
                 news,
-                metrics.metered(new GrpcClusterTransport(this::clusterChannel, ports.resolver())),
+                metrics.metered(new GrpcClusterTransport(this::clusterChannel, discovery::resolve)),
                 ports::secureBytes);
         follow(cluster);
         metrics.observeCluster(cluster, cluster::statistics);

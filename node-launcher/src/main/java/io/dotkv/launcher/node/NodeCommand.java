@@ -4,6 +4,7 @@ import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.discovery.NameCache;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.server.WireCompression;
@@ -16,7 +17,6 @@ import io.dotkv.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -74,18 +74,8 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(names = "--data", paramLabel = "FOLDER", description = "Data folder. Default: ./${DEFAULT-VALUE}.")
     private Path data = Path.of("dotkv-data");
 
-    @Option(
-            names = "--seeds",
-            split = ",",
-            paramLabel = "HOST:PORT",
-            description = "Nodes to join through. One that answers is enough; the node itself may be listed.")
-    private List<String> seeds = List.of();
-
-    @Option(
-            names = "--expect",
-            paramLabel = "NODES",
-            description = "Number of nodes that form the cluster; the same on every node. Default: 1 without seeds.")
-    private @Nullable Integer expect;
+    @Mixin
+    private SeedOptions seeds = new SeedOptions();
 
     @Mixin
     private LayerOptions layers = new LayerOptions();
@@ -197,6 +187,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        NameCache.shorten();
         return Node.run(settings());
     }
 
@@ -204,20 +195,12 @@ public final class NodeCommand implements Callable<Integer> {
     NodeSettings settings() {
         Set<Service> running = layers.running();
         boolean member = running.contains(Service.CLUSTER);
-        refuse(!seeds.isEmpty() && !member, "--seeds is for the process that runs the cluster layer");
+        NodeSettings.Joining joining = seeds.settings(member);
         refuse(
                 !member
                         && layers.remote().cluster().isEmpty()
                         && security.nodeName().isPresent(),
                 "--certs needs --cluster in a process without the cluster layer, which has the users and the revoked certificates");
-        refuse(expect != null && !member, "--expect is for the process that runs the cluster layer");
-        refuse(
-                !seeds.isEmpty() && expect == null,
-                "--seeds needs --expect, the number of nodes that form the cluster, the same on every node");
-        int expected = expect == null ? 1 : expect;
-        refuse(expected < 1 || expected > 1000, "--expect takes 1 to 1000 nodes, not " + expected);
-        refuse(expected > 1 && seeds.isEmpty(), "--expect " + expected + " needs --seeds: where are the other nodes?");
-        seeds.forEach(this::checkAddress);
         refuse(maxValueBytes < 1 || maxValueBytes > MAX_VALUE_BYTES, "--max-value-bytes takes 1 to " + MAX_VALUE_BYTES);
         refuse(maxSiblings < 1 || maxSiblings > MAX_SIBLINGS, "--max-siblings takes 1 to " + MAX_SIBLINGS);
         refuse(
@@ -232,8 +215,7 @@ public final class NodeCommand implements Callable<Integer> {
                 listen,
                 advertised(),
                 data,
-                seeds,
-                expected,
+                joining,
                 layers.remote(),
                 layout.choice(running),
                 new NodeSettings.StorageChoice(
@@ -296,19 +278,11 @@ public final class NodeCommand implements Callable<Integer> {
             return advertise;
         }
         refuse(
-                listen.isWildcard() && !seeds.isEmpty(),
+                listen.isWildcard() && seeds.hasSeeds(),
                 "--listen " + listen + " needs --advertise, the address under which other nodes reach this node");
         refuse(
-                listen.port() == 0 && !seeds.isEmpty(),
+                listen.port() == 0 && seeds.hasSeeds(),
                 "--listen " + listen + " lets the system choose a port that other nodes cannot know; choose a port");
         return listen.isWildcard() ? new HostPort("localhost", listen.port()) : listen;
-    }
-
-    private void checkAddress(String seed) {
-        try {
-            var _ = HostPort.parse(seed).reachable();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("--seeds: " + e.getMessage());
-        }
     }
 }

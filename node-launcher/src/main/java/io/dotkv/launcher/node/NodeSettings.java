@@ -3,6 +3,8 @@ package io.dotkv.launcher.node;
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.discovery.DiscoverySettings;
+import io.dotkv.discovery.Seed;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
@@ -38,8 +40,7 @@ import java.util.TreeMap;
  * @param listen where all of them listen
  * @param advertise where other nodes reach them
  * @param data the folder for everything durable
- * @param seeds {@code host:port} of nodes to join through
- * @param expect how many nodes must meet to form a cluster
+ * @param joining how it finds its cluster, or forms one
  * @param remote addresses of layers that run elsewhere
  * @param layout its part of the data, and when partitions move
  * @param storage how the storage works
@@ -58,8 +59,7 @@ record NodeSettings(
         HostPort listen,
         HostPort advertise,
         Path data,
-        List<String> seeds,
-        int expect,
+        Joining joining,
         Remote remote,
         LayoutChoice layout,
         StorageChoice storage,
@@ -76,7 +76,6 @@ record NodeSettings(
 
     NodeSettings {
         services = Set.copyOf(services);
-        seeds = List.copyOf(seeds);
     }
 
     /** The folder of the storage layer in a data folder. */
@@ -131,9 +130,20 @@ record NodeSettings(
 
     /** The settings of the cluster layer. */
     ClusterSettings cluster() {
-        ClusterSettings defaults = ClusterSettings.defaults(name, addresses(), seeds, expect);
+        ClusterSettings defaults = ClusterSettings.defaults(name, addresses(), seeds(), joining.expect());
         return defaults.with(defaults.own().with(layout.role()))
-                .with(defaults.forming().withLayout(layout.partitions(), layout.replicas()));
+                .with(defaults.forming()
+                        .withLayout(layout.partitions(), layout.replicas())
+                        .withDiscovered(texts(joining.discovery().discovered()))
+                        .withJoinOnly(joining.isJoinOnly()));
+    }
+
+    List<String> seeds() {
+        return texts(joining.discovery().distinct());
+    }
+
+    private static List<String> texts(List<Seed> seeds) {
+        return seeds.stream().map(Seed::toString).toList();
     }
 
     private Addresses addresses() {
@@ -167,6 +177,14 @@ record NodeSettings(
     int maxKeyBytes() {
         return Math.max(MIN_KEY_BYTES, requests.maxValueBytes() + BESIDE_LARGEST_VALUE);
     }
+
+    /**
+     * How the node finds its cluster, or forms one.
+     *
+     * @param expect how many nodes must meet to form a cluster
+     * @param isJoinOnly whether it leaves that to other nodes
+     */
+    record Joining(DiscoverySettings discovery, int expect, boolean isJoinOnly) {}
 
     /** Addresses of layers of this node that run in other processes. */
     record Remote(Optional<HostPort> storage, Optional<HostPort> gossip, Optional<HostPort> cluster) {}

@@ -32,8 +32,6 @@ final class Ports implements AutoCloseable {
     private final RandomSource random = new SeededRandom(secure.nextLong());
     private final ThreadScheduler scheduler = newScheduler("dotkv-scheduler");
     private final ThreadScheduler watches = newScheduler("dotkv-watches");
-    private final ExecutorService resolver = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().daemon().name("dotkv-resolver").factory());
     private final ExecutorService planner = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("dotkv-planner").factory());
     private final EventLoops loops;
@@ -74,11 +72,6 @@ final class Ports implements AutoCloseable {
         return bytes;
     }
 
-    /** Where names of hosts are looked up, which blocks. */
-    Executor resolver() {
-        return resolver;
-    }
-
     /** Where layouts are computed. */
     Executor planner() {
         return planner;
@@ -115,7 +108,6 @@ final class Ports implements AutoCloseable {
         channels.close();
         scheduler.close();
         watches.close();
-        resolver.shutdownNow();
         planner.shutdownNow();
         loops.close();
         security.close();

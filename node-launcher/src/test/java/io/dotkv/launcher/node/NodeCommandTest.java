@@ -60,6 +60,34 @@ class NodeCommandTest {
         assertThatThrownBy(() -> settings("--services", "storage", "--canary")).hasMessageContaining("--canary is for");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--join-only, --join-only needs --seeds",
+        "--seeds=dns:a:1 --expect=1, each node that discovers only itself",
+        "--seeds=a:1 --expect=2 --dns-server=127.0.0.1:8600, --dns-server needs a seed",
+        "--seeds=etcd:http://a:1/x --expect=2 --etcd-ca=ca, etcd:https://",
+        "--seeds=etcd:https://a:1/x --expect=2 --etcd-ca=missing, missing does not exist",
+        "--seeds=etcd:https://a:1/x --expect=2 --etcd-cert=cert, need each other",
+        "--seeds=etcd:http://a:1/x --expect=2 --etcd-user=ann:secret --etcd-password-file=x, only the name"
+    })
+    void optionsOfDiscoveryThatContradictAreRefused(String options, String cause) {
+        assertThatThrownBy(() -> settings(options.split(" ", -1)))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(cause)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theClusterLayerLearnsWhichSeedsAreDiscovered() {
+        var forming = settings("--seeds=dns:3001, dns:a:1", "--expect=1", "--join-only")
+                .cluster()
+                .forming();
+
+        assertThat(forming.seeds()).containsExactly("dns:3001", "dns:a:1");
+        assertThat(forming.discovered()).containsExactly("dns:a:1");
+        assertThat(forming.isJoinOnly()).isTrue();
+    }
+
     @Test
     void aNodeWithoutDataIsNamedByItsPort() {
         assertThat(settings().name().name()).isEqualTo("n3906");

@@ -11,9 +11,13 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,11 +30,19 @@ import java.util.function.Supplier;
 public final class PeerChannels implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 10;
     private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
+    static final int MAX_TRIED = 256;
 
     /** By address, then by the name of the node; the name is empty if the first caller named none. */
     private final Map<String, Map<String, ManagedChannel>> channels = new LinkedHashMap<>();
 
     private final Map<Target, ManagedChannel> addressed = new ConcurrentHashMap<>();
+
+    /** The channels to whoever is at an address, the least recently used first. */
+    private final SequencedMap<Target, ManagedChannel> tried = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The addresses whose connections stay open. */
+    private final Set<String> kept = new HashSet<>();
+
     private final Mismatches mismatches = new Mismatches(new SystemClock());
     private final EventLoopGroup loops;
     private final Class<? extends Channel> channelType;
@@ -51,17 +63,40 @@ public final class PeerChannels implements AutoCloseable {
         return addressed.computeIfAbsent(
                 new Target(meant, address, identification),
                 _ -> new AddressedChannel(
-                        shared(address, meant.node()), address, () -> meant, identification, mismatches));
+                        kept(address, meant.node()), address, () -> meant, identification, mismatches));
+    }
+
+    /**
+     * To whoever is at an address that may be no node's, for one call. A discovery service can name ever new addresses,
+     * so only the connections to the last ones stay open.
+     */
+    public synchronized ManagedChannel toAny(NodeIdentity meant, String address, Identification identification) {
+        ManagedChannel channel = tried.computeIfAbsent(
+                new Target(meant, address, identification),
+                _ -> new AddressedChannel(shared(address, ""), address, () -> meant, identification, mismatches));
+        if (tried.size() > MAX_TRIED) {
+            String oldest = tried.pollFirstEntry().getKey().address();
+            if (!kept.contains(oldest)) {
+                tried.keySet().removeIf(target -> target.address().equals(oldest));
+                Objects.requireNonNull(channels.remove(oldest)).values().forEach(ManagedChannel::shutdown);
+            }
+        }
+        return channel;
     }
 
     /** To a layer of this node in another process. */
     public ManagedChannel toOwn(Supplier<NodeIdentity> self, String address, Identification identification) {
-        return new AddressedChannel(shared(address, ""), address, self, identification, mismatches);
+        return new AddressedChannel(kept(address, ""), address, self, identification, mismatches);
     }
 
     /** Who has lately answered in the place of whom. */
     public List<Mismatches.Mismatch> mismatches() {
         return mismatches.current();
+    }
+
+    private synchronized ManagedChannel kept(String address, String name) {
+        kept.add(address);
+        return shared(address, name);
     }
 
     private synchronized ManagedChannel shared(String address, String name) {
