@@ -4,8 +4,10 @@ import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
+import io.dotkv.client.data.Codec;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.ClientSettings;
+import io.dotkv.client.strict.Strict;
 import java.time.Duration;
 import java.util.List;
 
@@ -44,6 +46,16 @@ public final class DotKv implements AutoCloseable {
 
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** Linearizable keys with text as values, and sequences. */
+    public Strict<String> strict() {
+        return strict(Codec.text());
+    }
+
+    /** Linearizable keys with other values. */
+    public <V> Strict<V> strict(Codec<V> values) {
+        return new Strict<>(caller, values);
     }
 
     /** The same client with another timeout for each call. */
