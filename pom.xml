@@ -20,6 +20,7 @@
   <modules>
     <module>foundation/kernel</module>
     <module>proto</module>
+    <module>foundation/net</module>
     <module>foundation/wire</module>
     <module>foundation/tls</module>
     <module>storage-service</module>
@@ -139,6 +140,11 @@
       <dependency>
         <groupId>io.dotkv</groupId>
         <artifactId>proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>net</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

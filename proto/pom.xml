@@ -8,6 +8,10 @@
   </parent>
   <artifactId>proto</artifactId>
   <description>Every .proto, and only generated code</description>
+  <properties>
+    <!-- That of the client library. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
 
   <dependencies>
     <dependency>

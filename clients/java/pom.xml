@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>tls</artifactId>
+      <artifactId>net</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

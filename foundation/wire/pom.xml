@@ -20,6 +20,10 @@
       <artifactId>proto</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>net</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>

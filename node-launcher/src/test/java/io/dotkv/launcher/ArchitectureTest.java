@@ -43,6 +43,7 @@ class ArchitectureTest {
     private static final String[] ADAPTERS = {
         "io.dotkv..grpc..",
         "io.dotkv.proto..",
+        "io.dotkv.net..",
         "io.dotkv.wire..",
         "io.dotkv.tls..",
         "io.dotkv.client..",
@@ -97,30 +98,31 @@ class ArchitectureTest {
     /** For each package of a module, which others it may know. */
     private static final Map<String, String> BELOW = Map.ofEntries(
             entry("kernel", ""),
-            entry("wire", "kernel proto"),
-            entry("tls", "kernel proto wire"),
-            entry("storage", "kernel proto wire"),
-            entry("gossip", "kernel proto wire"),
-            entry("cluster", "kernel proto wire gossip"),
-            entry("replication", "kernel proto wire storage cluster"),
+            entry("net", ""),
+            entry("wire", "kernel proto net"),
+            entry("tls", "kernel proto net wire"),
+            entry("storage", "kernel proto net wire"),
+            entry("gossip", "kernel proto net wire"),
+            entry("cluster", "kernel proto net wire gossip"),
+            entry("replication", "kernel proto net wire storage cluster"),
             entry("node", "kernel storage gossip cluster replication"),
             entry("engine.journal", "kernel storage"),
             entry("engine.rocksdb", "kernel storage engine.journal"),
             entry("engine.memory", "kernel storage engine.journal"),
             entry("engine.log", "kernel storage engine.journal engine.memory"),
-            entry("client", "kernel proto wire tls"),
-            entry("cli", "kernel proto wire tls client"),
+            entry("client", "kernel proto net wire tls"),
+            entry("cli", "kernel proto net wire tls client"),
             entry("bench", "proto client cli"),
-            entry("server", "kernel proto wire tls"),
-            entry("discovery", "wire tls"),
-            entry("security", "kernel proto wire tls cluster replication server"),
-            entry("telemetry", "kernel proto wire tls storage gossip cluster replication server security"),
+            entry("server", "kernel proto net wire tls"),
+            entry("discovery", "net wire tls"),
+            entry("security", "kernel proto net wire tls cluster replication server"),
+            entry("telemetry", "kernel proto net wire tls storage gossip cluster replication server security"),
             entry(
                     "simulation",
                     "kernel storage gossip cluster replication node engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
-                    "kernel proto wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
+                    "kernel proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
 
     /** One has only generated classes, the other only tests. */
     private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "system-tests");

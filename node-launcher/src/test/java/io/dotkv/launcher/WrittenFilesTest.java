@@ -1,5 +1,6 @@
 package io.dotkv.launcher;
 
+import io.dotkv.net.PemReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.launcher.node.SharedNode;
@@ -138,6 +139,6 @@ class WrittenFilesTest extends RealNodeTest {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void aByteOrderMarkIsNoPartOfATokenOrCertificate(String charset) throws IOException {
         Path token = Files.writeString(folder.resolve("token"), "\ufeffsecret\r\n", Charset.forName(charset));
-        assertThat(PemFiles.read(token)).isEqualTo("secret\r\n");
+        assertThat(PemReader.read(token)).isEqualTo("secret\r\n");
     }
 }

@@ -35,7 +35,7 @@ import io.dotkv.telemetry.metrics.MetricsSettings;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import io.dotkv.telemetry.trace.Diagnostics;
 import io.dotkv.tls.Secrets;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.net.InetAddress;

@@ -1,5 +1,6 @@
 package io.dotkv.security;
 
+import io.dotkv.net.CertificateFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -36,7 +37,7 @@ import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.dotkv.tls.TlsFiles;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
@@ -184,7 +185,7 @@ final class GuardedNode implements AutoCloseable {
     }
 
     Channel connect(String certificates, String token) throws IOException {
-        return connect(ChannelSecurity.of(TlsFiles.read(folder.resolve(certificates)), token));
+        return connect(ChannelSecurity.of(CertificateFolder.read(folder.resolve(certificates)), token));
     }
 
     Channel connect(ChannelSecurity credentials) {

@@ -1,5 +1,6 @@
 package io.dotkv.security;
 
+import io.dotkv.net.CertificateFolder;
 import static io.dotkv.security.GuardedNode.PATIENCE;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,7 +68,7 @@ final class StrictPipelineTest {
                         .addGrants(Grant.newBuilder().setRole(Role.WRITE).setPrefix("w/"))
                         .addGrants(Grant.newBuilder().setRole(Role.READ_WRITE).setPrefix("b/")))
                 .build());
-        channels = new Channels(ChannelSecurity.of(TlsFiles.read(folder.resolve("web")), ""));
+        channels = new Channels(ChannelSecurity.of(CertificateFolder.read(folder.resolve("web")), ""));
         channel = channels.to(Endpoint.parse("127.0.0.1:" + node.port()));
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.acceptance;
 
+import io.dotkv.net.PemReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +39,7 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.tls.CertificateAuthority;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.Secrets;
 import io.dotkv.tls.TlsFiles;
@@ -151,7 +152,7 @@ final class AccessControlTest {
         KeyPair key = CertificateAuthority.newKey();
         TlsFiles.write(
                 folder.resolve("other"),
-                PemFiles.read(folder.resolve("ca/ca.crt")),
+                PemReader.read(folder.resolve("ca/ca.crt")),
                 new CertificateAuthority(folder.resolve("ca"))
                         .issue(
                                 CertificateName.of("other", true, "n1"),
@@ -453,7 +454,7 @@ final class AccessControlTest {
     @Test
     void revokingAnIntermediateAuthorityRevokesWhatItHasIssued() throws Exception {
         X509Certificate root =
-                PemFiles.certificates(folder.resolve("ca/ca.crt")).getFirst();
+                PemReader.certificates(folder.resolve("ca/ca.crt")).getFirst();
         KeyPair key = CertificateAuthority.newKey();
         byte[] signed = new JcaX509v3CertificateBuilder(
                         root,
@@ -476,7 +477,7 @@ final class AccessControlTest {
                 .issue(CertificateName.of("test", false, "reader"), List.of(), own.getPublic(), Duration.ofHours(1));
         TlsFiles.write(
                 folder.resolve("issued"),
-                PemFiles.read(folder.resolve("ca/ca.crt")),
+                PemReader.read(folder.resolve("ca/ca.crt")),
                 issued + intermediate,
                 own.getPrivate());
         Channel channel = credentials.channel(node, credentials.of("issued", ""));

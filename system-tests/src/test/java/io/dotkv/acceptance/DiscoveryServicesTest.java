@@ -8,7 +8,7 @@ import io.dotkv.discovery.DiscoverySettings;
 import io.dotkv.discovery.EtcdAccess;
 import io.dotkv.discovery.Seed;
 import io.dotkv.kernel.testkit.Ports;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

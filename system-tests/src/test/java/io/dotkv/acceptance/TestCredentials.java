@@ -1,12 +1,13 @@
 package io.dotkv.acceptance;
 
+import io.dotkv.net.CertificateFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.launcher.Run;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.TlsFiles;
 import io.grpc.Channel;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class TestCredentials implements AutoCloseable {
     }
 
     ChannelSecurity of(String name, String token) throws IOException {
-        return ChannelSecurity.of(TlsFiles.read(folder.resolve(name)), token);
+        return ChannelSecurity.of(CertificateFolder.read(folder.resolve(name)), token);
     }
 
     Channel channel(RunningNode node, ChannelSecurity credentials) {

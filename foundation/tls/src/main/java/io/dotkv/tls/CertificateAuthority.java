@@ -1,5 +1,7 @@
 package io.dotkv.tls;
 
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.PemReader;
 import com.google.common.net.InetAddresses;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -55,7 +57,7 @@ public final class CertificateAuthority {
 
     /** Reads the folder. */
     public CertificateAuthority(Path folder) throws IOException {
-        certificate = PemFiles.certificates(folder.resolve(TlsFiles.ROOTS)).getFirst();
+        certificate = PemReader.certificates(folder.resolve(TlsFiles.ROOTS)).getFirst();
         key = PemFiles.key(folder.resolve(KEY), certificate);
     }
 
@@ -167,7 +169,7 @@ public final class CertificateAuthority {
         try {
             return PemFiles.text(
                     "CERTIFICATE",
-                    builder.build(new JcaContentSignerBuilder(PemFiles.signatureAlgorithm(key)).build(key))
+                    builder.build(new JcaContentSignerBuilder(PemReader.signatureAlgorithm(key)).build(key))
                             .getEncoded());
         } catch (OperatorCreationException e) {
             throw new IOException("the key of the CA cannot sign", e);

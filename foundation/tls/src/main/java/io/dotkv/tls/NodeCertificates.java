@@ -1,5 +1,8 @@
 package io.dotkv.tls;
 
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.PemReader;
 import com.google.common.base.Throwables;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -39,7 +42,7 @@ public final class NodeCertificates {
     public NodeCertificates(Path folder, Predicate<CertificateChain> isRevoked) throws IOException {
         this.folder = folder;
         this.isRevoked = isRevoked;
-        loaded = TlsFiles.texts(folder);
+        loaded = CertificateFolder.texts(folder);
         name = nameIn(folder);
         current = load();
     }
@@ -47,7 +50,7 @@ public final class NodeCertificates {
     /** The node whose certificate is in a folder. */
     public static CertificateName nameIn(Path folder) throws IOException {
         Path file = folder.resolve(TlsFiles.CERTIFICATE);
-        return CertificateName.of(PemFiles.certificates(file).getFirst())
+        return CertificateName.of(PemReader.certificates(file).getFirst())
                 .filter(CertificateName::isNode)
                 .orElseThrow(() -> new IOException(
                         file + " is not the certificate of a node: it needs the URI name spiffe://CLUSTER/node/NAME"));
@@ -74,7 +77,7 @@ public final class NodeCertificates {
     /** Takes the files if they have changed and are valid, and warns of the expiry once a day. */
     public void reload() {
         try {
-            String texts = TlsFiles.texts(folder);
+            String texts = CertificateFolder.texts(folder);
             if (!texts.equals(loaded)) {
                 replace(load());
                 loaded = texts;

@@ -1,5 +1,6 @@
 package io.dotkv.tls;
 
+import io.dotkv.net.CertificateName;
 import static io.dotkv.tls.DeniedException.require;
 
 import com.google.common.collect.ImmutableListMultimap;

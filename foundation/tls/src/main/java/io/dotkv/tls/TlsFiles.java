@@ -1,5 +1,8 @@
 package io.dotkv.tls;
 
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.PemReader;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ClientAuth;
@@ -28,54 +31,34 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The content of a folder of certificates. The file names are those of a TLS secret of Kubernetes.
+ * The certificates of a node, as a {@link CertificateFolder} has them, and the TLS contexts that are made of them.
  *
  * @param roots the trusted authorities
  * @param chain the own certificate and its intermediate issuers; empty for a client that has a token
  */
 public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain, Optional<PrivateKey> key) {
-    public static final String ROOTS = "ca.crt";
-    public static final String CERTIFICATE = "tls.crt";
-    public static final String KEY = "tls.key";
+    public static final String ROOTS = CertificateFolder.ROOTS;
+    public static final String CERTIFICATE = CertificateFolder.CERTIFICATE;
+    public static final String KEY = CertificateFolder.KEY;
 
     /** How long before its expiry a certificate is warned of. */
     public static final Duration WARNING = Duration.ofDays(30);
 
-    public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+    public static final List<String> PROTOCOLS = CertificateFolder.PROTOCOLS;
 
     /** Only suites with forward secrecy and authenticated encryption. */
     public static final List<String> SUITES = Http2SecurityUtil.CIPHERS;
 
-    /** BoringSSL, on which gRPC runs, accepts no signatures of other curves. The key of an authority may have them. */
-    private static final List<Integer> CURVE_BITS = List.of(256, 384);
-
     private static final AttributeKey<TlsFiles> SOURCE = AttributeKey.valueOf("dotkv-tls-files");
 
     public static TlsFiles read(Path folder) throws IOException {
-        List<X509Certificate> roots = PemFiles.certificates(folder.resolve(ROOTS));
-        if (Files.notExists(folder.resolve(CERTIFICATE))) {
-            return new TlsFiles(roots, List.of(), Optional.empty());
-        }
-        List<X509Certificate> chain = PemFiles.certificates(folder.resolve(CERTIFICATE));
-        if (chain.getFirst().getPublicKey() instanceof ECPublicKey curve
-                && !CURVE_BITS.contains(curve.getParams().getOrder().bitLength())) {
-            throw new IOException(folder.resolve(CERTIFICATE)
-                    + " has a key on a curve that gRPC does not offer in its handshakes; use P-256, P-384 or RSA");
-        }
-        return new TlsFiles(roots, chain, Optional.of(PemFiles.key(folder.resolve(KEY), chain.getFirst())));
-    }
-
-    /** The content of the files, to tell whether they have changed. */
-    public static String texts(Path folder) throws IOException {
-        String roots = PemFiles.read(folder.resolve(ROOTS));
-        return Files.notExists(folder.resolve(CERTIFICATE))
-                ? roots
-                : roots + PemFiles.read(folder.resolve(CERTIFICATE)) + PemFiles.read(folder.resolve(KEY));
+        CertificateFolder files = CertificateFolder.read(folder);
+        return new TlsFiles(files.roots(), files.chain(), files.key());
     }
 
     /** Writes a folder. Roots that it has stay trusted, so that an authority can be replaced step by step. */
     public static void write(Path folder, String roots, String certificate, PrivateKey key) throws IOException {
-        String before = Files.exists(folder.resolve(ROOTS)) ? PemFiles.read(folder.resolve(ROOTS)) : "";
+        String before = Files.exists(folder.resolve(ROOTS)) ? PemReader.read(folder.resolve(ROOTS)) : "";
         PemFiles.write(folder.resolve(ROOTS), before.contains(roots) ? before : roots + before);
         PemFiles.write(folder.resolve(KEY), PemFiles.text(key));
         PemFiles.write(folder.resolve(CERTIFICATE), certificate);
@@ -120,18 +103,9 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
                 .orElseThrow();
     }
 
-    /** For the connections of a client, which checks the host name too. */
-    public SslContext clientContext() throws IOException {
-        return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), true));
-    }
-
     /** For connections between nodes. These reach their seeds by IP address, so only the URI name counts. */
     SslContext peerContext() throws IOException {
-        return connecting(new ServerCheck(trust(), name().map(CertificateName::cluster), false));
-    }
-
-    private SslContext connecting(ServerCheck check) throws IOException {
-        SslContextBuilder builder = SslContextBuilder.forClient().trustManager(check);
+        SslContextBuilder builder = SslContextBuilder.forClient().trustManager(files().serverCheck(false));
         key.ifPresent(own -> builder.keyManager(own, chain));
         return build(builder);
     }
@@ -161,18 +135,11 @@ public record TlsFiles(List<X509Certificate> roots, List<X509Certificate> chain,
     }
 
     X509ExtendedTrustManager trust() throws IOException {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate root : roots) {
-                store.setCertificateEntry(Integer.toString(store.size()), root);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-        } catch (GeneralSecurityException e) {
-            throw new IOException("the certificates in " + ROOTS + " cannot be used", e);
-        }
+        return files().trust();
+    }
+
+    private CertificateFolder files() {
+        return new CertificateFolder(roots, chain, key);
     }
 
     @Override

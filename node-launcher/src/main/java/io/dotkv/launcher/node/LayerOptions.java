@@ -3,7 +3,7 @@ package io.dotkv.launcher.node;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.HostPortConverter;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

@@ -37,7 +37,7 @@ import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import io.dotkv.telemetry.trace.Diagnostics;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.BindableService;
 import io.grpc.Channel;

@@ -3,7 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.telemetry.metrics.MetricsSettings;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;

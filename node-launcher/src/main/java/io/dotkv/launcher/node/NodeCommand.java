@@ -13,7 +13,7 @@ import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.local.StorageSettings;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

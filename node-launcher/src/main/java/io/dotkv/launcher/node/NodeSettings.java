@@ -21,7 +21,7 @@ import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.metrics.MetricsSettings;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.dotkv.cli.api.UsageException;
 import io.dotkv.security.SecuritySettings;
 import io.dotkv.security.SecuritySettings.Audience;
 import io.dotkv.tls.NodeCertificates;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

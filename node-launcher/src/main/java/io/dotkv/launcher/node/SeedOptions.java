@@ -7,7 +7,7 @@ import io.dotkv.cli.api.UsageException;
 import io.dotkv.discovery.DiscoverySettings;
 import io.dotkv.discovery.EtcdAccess;
 import io.dotkv.discovery.Seed;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

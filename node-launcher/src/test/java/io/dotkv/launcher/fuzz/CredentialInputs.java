@@ -1,5 +1,6 @@
 package io.dotkv.launcher.fuzz;
 
+import io.dotkv.net.PemReader;
 import static io.dotkv.launcher.fuzz.FuzzSteps.call;
 import static io.dotkv.launcher.fuzz.FuzzSteps.kind;
 import static io.dotkv.launcher.fuzz.FuzzSteps.method;
@@ -21,7 +22,7 @@ import io.dotkv.security.policy.AccessPolicy;
 import io.dotkv.security.policy.PolicyChanges;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -69,7 +70,7 @@ final class CredentialInputs {
             case 1 -> {
                 String pem = "-----BEGIN CERTIFICATE-----\n"
                         + Base64.getEncoder().encodeToString(rest(input)) + "\n-----END CERTIFICATE-----\n";
-                for (var certificate : PemFiles.certificates(pem, "the input")) {
+                for (var certificate : PemReader.certificates(pem, "the input")) {
                     var _ = List.of(CertificateName.of(certificate), CertificateName.hostsOf(certificate));
                 }
             }

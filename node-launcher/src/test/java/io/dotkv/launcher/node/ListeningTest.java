@@ -14,7 +14,7 @@ import io.dotkv.server.PeerChannels;
 import io.dotkv.server.ServerSettings;
 import io.dotkv.server.WireCompression;
 import io.dotkv.server.limits.MemoryPlan;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import io.dotkv.wire.identity.Identification;
 import io.grpc.Channel;
 import io.grpc.health.v1.HealthCheckRequest;

@@ -1,6 +1,6 @@
 package io.dotkv.discovery;
 
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.dotkv.discovery;
 
 import com.google.common.net.InetAddresses;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

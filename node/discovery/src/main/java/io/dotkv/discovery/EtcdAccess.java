@@ -1,6 +1,6 @@
 package io.dotkv.discovery;
 
-import io.dotkv.tls.PemFiles;
+import io.dotkv.net.PemReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -26,7 +26,7 @@ public record EtcdAccess(Optional<Path> authorities, Optional<ClientCertificate>
     /** A user of etcd, with the password in the first line of a file. */
     public record User(String name, Path passwordFile) {
         String password() throws IOException {
-            return PemFiles.read(passwordFile)
+            return PemReader.read(passwordFile)
                     .lines()
                     .findFirst()
                     .filter(line -> !line.isEmpty())
@@ -59,10 +59,10 @@ public record EtcdAccess(Optional<Path> authorities, Optional<ClientCertificate>
         char[] none = {};
         if (certificate.isPresent()) {
             List<X509Certificate> chain =
-                    PemFiles.certificates(certificate.get().chain());
+                    PemReader.certificates(certificate.get().chain());
             store.setKeyEntry(
                     "own",
-                    PemFiles.key(certificate.get().key(), chain.getFirst()),
+                    PemReader.key(certificate.get().key(), chain.getFirst()),
                     none,
                     chain.toArray(X509Certificate[]::new));
         }
@@ -75,7 +75,7 @@ public record EtcdAccess(Optional<Path> authorities, Optional<ClientCertificate>
         KeyStore store = null;
         if (authorities.isPresent()) {
             store = emptyStore();
-            for (X509Certificate root : PemFiles.certificates(authorities.get())) {
+            for (X509Certificate root : PemReader.certificates(authorities.get())) {
                 store.setCertificateEntry(Integer.toString(store.size()), root);
             }
         }

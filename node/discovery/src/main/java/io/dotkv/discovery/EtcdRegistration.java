@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dotkv.discovery.EtcdGateway.Entry;
 import io.dotkv.discovery.EtcdGateway.Reply;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;

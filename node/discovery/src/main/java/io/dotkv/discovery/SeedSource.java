@@ -1,6 +1,6 @@
 package io.dotkv.discovery;
 
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.dotkv.discovery;
 import com.google.common.base.Splitter;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;

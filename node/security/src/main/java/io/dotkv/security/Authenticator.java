@@ -5,7 +5,7 @@ import com.google.rpc.Code;
 import io.dotkv.security.policy.PolicyRegister;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.tls.CertificateChain;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.DeniedException;
 import io.grpc.Metadata;
 import java.security.cert.X509Certificate;

@@ -1,5 +1,6 @@
 package io.dotkv.security;
 
+import io.dotkv.net.PemReader;
 import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -48,7 +49,7 @@ final class JwtVerifier {
         this.file = file;
         this.issuer = issuer;
         this.audience = audience;
-        keys = parse(PemFiles.read(file));
+        keys = parse(PemReader.read(file));
     }
 
     private IssuerKeys parse(String text) throws IOException {
@@ -76,7 +77,7 @@ final class JwtVerifier {
 
     void reload() {
         try {
-            String text = PemFiles.read(file);
+            String text = PemReader.read(file);
             if (!text.equals(keys.text)) {
                 keys = parse(text);
                 LOG.info("The JWT keys in {} were reloaded.", file);

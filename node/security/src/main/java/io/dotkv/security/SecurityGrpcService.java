@@ -28,7 +28,7 @@ import io.dotkv.security.policy.PolicyChanges;
 import io.dotkv.security.policy.PolicyRegister;
 import io.dotkv.tls.CertificateAuthority;
 import io.dotkv.tls.CertificateChain;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.DeniedException;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.RevocationList;

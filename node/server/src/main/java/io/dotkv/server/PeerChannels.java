@@ -2,7 +2,7 @@ package io.dotkv.server;
 
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.system.SystemClock;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import io.dotkv.wire.identity.AddressedChannel;
 import io.dotkv.wire.identity.Identification;
 import io.dotkv.wire.identity.Mismatches;

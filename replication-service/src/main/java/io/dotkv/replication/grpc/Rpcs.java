@@ -9,7 +9,7 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.stream.AnswerStream;
 import io.dotkv.replication.grpc.stream.StreamBudget;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import io.dotkv.wire.TraceHeaders;
 import io.grpc.Context;
 import io.grpc.Deadline;

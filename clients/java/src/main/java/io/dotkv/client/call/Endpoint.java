@@ -1,6 +1,6 @@
 package io.dotkv.client.call;
 
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.util.Arrays;
 import java.util.List;
 

@@ -1,8 +1,12 @@
 package io.dotkv.client.internal;
 
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.PemReader;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.GrpcSslContexts;
 import io.dotkv.client.call.Credentials;
-import io.dotkv.tls.PemFiles;
-import io.dotkv.tls.TlsFiles;
+
+
 import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
@@ -23,7 +27,7 @@ public final class ChannelSecurity {
     /** A TLS context, and the content of the files from which it was made. */
     record ClientTls(String texts, SslContext context) {
         static ClientTls read(Path folder) throws IOException {
-            return new ClientTls(TlsFiles.texts(folder), TlsFiles.read(folder).clientContext());
+            return new ClientTls(CertificateFolder.texts(folder), contextOf(CertificateFolder.read(folder)));
         }
 
         @Override
@@ -51,12 +55,20 @@ public final class ChannelSecurity {
         if (credentials.folder().isPresent()) {
             return following(credentials.folder().get(), token);
         }
-        TlsFiles trust = new TlsFiles(credentials.authorities(), List.of(), Optional.empty());
-        return of(Renewable.fixed(new ClientTls("", trust.clientContext())), token);
+        CertificateFolder trust = new CertificateFolder(credentials.authorities(), List.of(), Optional.empty());
+        return of(Renewable.fixed(new ClientTls("", contextOf(trust))), token);
+    }
+
+    private static SslContext contextOf(CertificateFolder files) throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient().trustManager(files.serverCheck(true));
+        files.key().ifPresent(own -> builder.keyManager(own, files.chain()));
+        return GrpcSslContexts.configure(builder)
+                .protocols(CertificateFolder.PROTOCOLS)
+                .build();
     }
 
     private static String tokenIn(Path file) throws IOException {
-        String token = PemFiles.read(file).strip();
+        String token = PemReader.read(file).strip();
         if (!token.matches("[!-~]+")) {
             throw new IOException(file + " has no token, which is one word of ASCII characters");
         }
@@ -64,22 +76,22 @@ public final class ChannelSecurity {
     }
 
     /** With TLS, and with a token unless that is empty. */
-    public static ChannelSecurity of(TlsFiles files, String token) throws IOException {
+    public static ChannelSecurity of(CertificateFolder files, String token) throws IOException {
         Channels.quietLogs();
-        return of(Renewable.fixed(new ClientTls("", files.clientContext())), Renewable.fixed(token));
+        return of(Renewable.fixed(new ClientTls("", contextOf(files))), Renewable.fixed(token));
     }
 
     /** The same with a folder of certificates, which is read again for each connection. */
     public static ChannelSecurity following(Path folder, Renewable<String> token) throws IOException {
         // A key may come through a pipe, which can be read only once.
-        Path key = folder.resolve(TlsFiles.KEY);
+        Path key = folder.resolve(CertificateFolder.KEY);
         if (Files.exists(key) && !Files.isRegularFile(key)) {
-            return of(Renewable.fixed(new ClientTls("", TlsFiles.read(folder).clientContext())), token);
+            return of(Renewable.fixed(new ClientTls("", contextOf(CertificateFolder.read(folder)))), token);
         }
         return of(
                 new Renewable<>(
                         ClientTls.read(folder),
-                        former -> former.texts().equals(TlsFiles.texts(folder)) ? former : ClientTls.read(folder)),
+                        former -> former.texts().equals(CertificateFolder.texts(folder)) ? former : ClientTls.read(folder)),
                 token);
     }
 

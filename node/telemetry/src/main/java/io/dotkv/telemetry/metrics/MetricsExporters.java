@@ -5,7 +5,7 @@ import io.dotkv.server.EventLoops;
 import io.dotkv.server.connection.HttpPort;
 import io.dotkv.server.http.HttpResponder;
 import io.dotkv.telemetry.otlp.OtlpTarget;
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.prometheus.PrometheusMetricReader;

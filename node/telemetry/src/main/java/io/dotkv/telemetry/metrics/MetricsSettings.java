@@ -1,6 +1,6 @@
 package io.dotkv.telemetry.metrics;
 
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import java.net.URI;
 import java.util.Optional;
 

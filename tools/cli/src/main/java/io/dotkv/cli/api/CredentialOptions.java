@@ -1,5 +1,6 @@
 package io.dotkv.cli.api;
 
+import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.call.Credentials;
@@ -57,7 +58,7 @@ public final class CredentialOptions {
     }
 
     private static String tokenIn(Path file) throws IOException {
-        String text = checked(PemFiles.read(file), file.toString());
+        String text = checked(PemReader.read(file), file.toString());
         if (text.isEmpty()) {
             throw new IOException("the token file " + file + " is empty");
         }

@@ -1,6 +1,6 @@
 package io.dotkv.cli.api;
 
-import io.dotkv.wire.HostPort;
+import io.dotkv.net.HostPort;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,5 +1,7 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Splitter;
@@ -153,7 +155,7 @@ public final class CertCommand extends GroupCommand {
                     Splitter.on('.').splitToList(options.credentials().token());
             refuse(parts.size() != 2, "--token-file needs the output of dotkv cluster join-token");
             String roots = new String(Base64.getUrlDecoder().decode(parts.get(1)), StandardCharsets.UTF_8);
-            TlsFiles trust = new TlsFiles(PemFiles.certificates(roots, "the join token"), List.of(), Optional.empty());
+            TlsFiles trust = new TlsFiles(PemReader.certificates(roots, "the join token"), List.of(), Optional.empty());
             PrivateFiles.createFolders(out);
             KeyPair key = CertificateAuthority.newKey();
             JoinRequest request = JoinRequest.newBuilder()
@@ -162,7 +164,7 @@ public final class CertCommand extends GroupCommand {
                     .addAllHosts(hosts)
                     .setPublicKey(ByteString.copyFrom(key.getPublic().getEncoded()))
                     .build();
-            try (Client client = options.openClientWith(ChannelSecurity.of(trust, ""))) {
+            try (Client client = options.openClientWith(ChannelSecurity.of(new CertificateFolder(trust.roots(), trust.chain(), trust.key()), ""))) {
                 TlsFiles.write(
                         out,
                         roots,

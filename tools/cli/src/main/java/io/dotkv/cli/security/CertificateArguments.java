@@ -1,5 +1,6 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
@@ -66,7 +67,7 @@ final class CertificateArguments {
 
     private static CertificateId read(Path path) {
         try {
-            X509Certificate first = PemFiles.certificates(
+            X509Certificate first = PemReader.certificates(
                             Files.isDirectory(path) ? path.resolve(TlsFiles.CERTIFICATE) : path)
                     .getFirst();
             refuse(CertificateChain.isRoot(first), path + " is a root; remove it from ca.crt instead");

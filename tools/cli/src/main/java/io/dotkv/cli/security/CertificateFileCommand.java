@@ -1,5 +1,6 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.collect.ImmutableMap;
@@ -11,7 +12,7 @@ import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.internal.CallFailed;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
@@ -57,7 +58,7 @@ abstract class CertificateFileCommand extends ConsoleCommand {
         refuse(files.isEmpty(), path + " has no tls.crt and no ca.crt");
         List<Map<String, String>> rows = new ArrayList<>();
         for (Path file : files) {
-            PemFiles.certificates(file).forEach(each -> rows.add(fields(file, each)));
+            PemReader.certificates(file).forEach(each -> rows.add(fields(file, each)));
         }
         if (output.form() == Output.JSON) {
             console.out().println(Json.of(rows));

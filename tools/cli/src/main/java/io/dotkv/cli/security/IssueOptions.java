@@ -1,9 +1,10 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.tls.CertificateAuthority;
-import io.dotkv.tls.CertificateName;
+import io.dotkv.net.CertificateName;
 import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
@@ -59,13 +60,13 @@ final class IssueOptions {
         Path before = out.resolve(TlsFiles.CERTIFICATE);
         refuse(
                 Files.exists(before)
-                        && !CertificateName.of(PemFiles.certificates(before).getFirst())
+                        && !CertificateName.of(PemReader.certificates(before).getFirst())
                                 .equals(Optional.of(subject)),
                 out + " has the certificate of another name; choose another --out");
         KeyPair key = CertificateAuthority.newKey();
         TlsFiles.write(
                 out,
-                PemFiles.read(folder.resolve(TlsFiles.ROOTS)),
+                PemReader.read(folder.resolve(TlsFiles.ROOTS)),
                 authority.issue(subject, hosts, key.getPublic(), validity(days)),
                 key.getPrivate());
         return out;

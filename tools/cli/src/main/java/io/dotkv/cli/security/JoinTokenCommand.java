@@ -1,5 +1,6 @@
 package io.dotkv.cli.security;
 
+import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.internal.CallFailed;
@@ -34,7 +35,7 @@ public final class JoinTokenCommand extends PolicyCommand {
     @Override
     void run(Client client) throws CallFailed, IOException {
         refuse(uses < 1, "--uses takes 1 or more");
-        byte[] roots = PemFiles.read(options.credentials().folder().resolve(TlsFiles.ROOTS))
+        byte[] roots = PemReader.read(options.credentials().folder().resolve(TlsFiles.ROOTS))
                 .getBytes(StandardCharsets.UTF_8);
         createToken(
                 client,

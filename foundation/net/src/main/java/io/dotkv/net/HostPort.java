@@ -1,5 +1,6 @@
-package io.dotkv.wire;
+package io.dotkv.net;
 
+import java.net.UnknownHostException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -67,8 +68,11 @@ public record HostPort(String host, int port) {
             return true;
         }
         try {
-            return InetAddress.ofLiteral(host).isAnyLocalAddress();
-        } catch (IllegalArgumentException aName) {
+            // Only a literal is parsed, so that no name is looked up.
+            return host.indexOf(':') < 0
+                    ? host.matches("0+(\\.0+){0,3}")
+                    : InetAddress.getByName("[" + host + "]").isAnyLocalAddress();
+        } catch (UnknownHostException malformed) {
             return false;
         }
     }

@@ -1,4 +1,4 @@
-package io.dotkv.tls;
+package io.dotkv.net;
 
 import java.net.Socket;
 import java.security.cert.CertificateException;

@@ -1,4 +1,4 @@
-package io.dotkv.tls;
+package io.dotkv.net;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -28,7 +28,7 @@ public record CertificateName(String cluster, boolean isNode, String name) {
     /** Empty unless the certificate has exactly one such name. */
     public static Optional<CertificateName> of(X509Certificate certificate) {
         List<String> uris = alternativeNames(certificate, type -> type == URI);
-        return uris.size() == 1 ? parse(uris.getFirst()) : Optional.empty();
+        return uris.size() == 1 ? parse(uris.get(0)) : Optional.empty();
     }
 
     private static Optional<CertificateName> parse(String uri) {
@@ -62,7 +62,7 @@ public record CertificateName(String cluster, boolean isNode, String name) {
         }
     }
 
-    String uri() {
+    public String uri() {
         return "spiffe://" + cluster + (isNode ? "/node/" : "/user/") + name;
     }
 
