@@ -67,5 +67,11 @@
       <artifactId>protobuf-java-util</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>kernel</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

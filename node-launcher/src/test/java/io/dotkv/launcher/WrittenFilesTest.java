@@ -1,10 +1,9 @@
 package io.dotkv.launcher;
 
-import io.dotkv.net.PemReader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.launcher.node.SharedNode;
-import io.dotkv.tls.PemFiles;
+import io.dotkv.net.PemReader;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.dotkv.security;
 
-import io.dotkv.net.CertificateFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -14,6 +13,8 @@ import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.SecurityOptions;
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.HostPort;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
@@ -36,8 +37,6 @@ import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
-import io.dotkv.tls.TlsFiles;
-import io.dotkv.net.HostPort;
 import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;

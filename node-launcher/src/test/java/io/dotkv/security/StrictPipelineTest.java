@@ -1,6 +1,5 @@
 package io.dotkv.security;
 
-import io.dotkv.net.CertificateFolder;
 import static io.dotkv.security.GuardedNode.PATIENCE;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import com.google.protobuf.TextFormat;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
+import io.dotkv.net.CertificateFolder;
 import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Policy;
@@ -25,7 +25,6 @@ import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.storage.api.strict.Receipt;
-import io.dotkv.tls.TlsFiles;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -1,6 +1,5 @@
 package io.dotkv.acceptance;
 
-import io.dotkv.net.PemReader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +22,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.dotkv.launcher.Run;
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.PemReader;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ProbeRequest;
 import io.dotkv.proto.feed.v1.CommitRequest;
@@ -39,8 +40,6 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.tls.CertificateAuthority;
-import io.dotkv.net.CertificateName;
-import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.Secrets;
 import io.dotkv.tls.TlsFiles;
 import io.grpc.CallOptions;

@@ -1,12 +1,12 @@
 package io.dotkv.acceptance;
 
-import io.dotkv.net.CertificateFolder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.launcher.Run;
+import io.dotkv.net.CertificateFolder;
 import io.dotkv.net.CertificateName;
 import io.dotkv.tls.TlsFiles;
 import io.grpc.Channel;

@@ -52,7 +52,8 @@ public record CertificateFolder(List<X509Certificate> roots, List<X509Certificat
 
     /** Accepts the nodes of the cluster of the own certificate, or without one those of any cluster. */
     public X509ExtendedTrustManager serverCheck(boolean checksHost) throws IOException {
-        Optional<String> cluster = chain.stream().findFirst().flatMap(CertificateName::of).map(CertificateName::cluster);
+        Optional<String> cluster =
+                chain.stream().findFirst().flatMap(CertificateName::of).map(CertificateName::cluster);
         return new ServerCheck(trust(), cluster, checksHost);
     }
 

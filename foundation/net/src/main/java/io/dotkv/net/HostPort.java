@@ -1,10 +1,10 @@
 package io.dotkv.net;
 
-import java.net.UnknownHostException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 
 /**
  * A host and a port as people write them: {@code name:port}, {@code 192.0.2.1:port} or {@code [2001:db8::1]:port}.

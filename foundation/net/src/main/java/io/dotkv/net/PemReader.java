@@ -69,9 +69,9 @@ public final class PemReader {
     }
 
     /** The key of this certificate, in PKCS #8, PKCS #1 or SEC 1. */
-    static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
+    public static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
         String text = read(file);
-        
+
         try {
             PrivateKey key = KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
                     .generatePrivate(new PKCS8EncodedKeySpec(pkcs8(text, certificate)));

@@ -1,8 +1,8 @@
 package io.dotkv.tls;
 
+import com.google.common.net.InetAddresses;
 import io.dotkv.net.CertificateName;
 import io.dotkv.net.PemReader;
-import com.google.common.net.InetAddresses;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class CertificateAuthority {
     /** Reads the folder. */
     public CertificateAuthority(Path folder) throws IOException {
         certificate = PemReader.certificates(folder.resolve(TlsFiles.ROOTS)).getFirst();
-        key = PemFiles.key(folder.resolve(KEY), certificate);
+        key = PemReader.key(folder.resolve(KEY), certificate);
     }
 
     /** Writes the folder of a new authority. */

@@ -1,9 +1,9 @@
 package io.dotkv.tls;
 
-import io.dotkv.net.CertificateName;
-import io.dotkv.net.CertificateFolder;
-import io.dotkv.net.PemReader;
 import com.google.common.base.Throwables;
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.PemReader;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;

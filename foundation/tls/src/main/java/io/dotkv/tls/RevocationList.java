@@ -1,10 +1,10 @@
 package io.dotkv.tls;
 
-import io.dotkv.net.CertificateName;
 import static io.dotkv.tls.DeniedException.require;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multimaps;
+import io.dotkv.net.CertificateName;
 import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.PolicyOrBuilder;

@@ -2,8 +2,8 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.telemetry.metrics.MetricsSettings;
 import io.dotkv.net.HostPort;
+import io.dotkv.telemetry.metrics.MetricsSettings;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;

@@ -3,10 +3,10 @@ package io.dotkv.launcher.node;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.net.HostPort;
 import io.dotkv.security.SecuritySettings;
 import io.dotkv.security.SecuritySettings.Audience;
 import io.dotkv.tls.NodeCertificates;
-import io.dotkv.net.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.dotkv.launcher.fuzz;
 
-import io.dotkv.net.PemReader;
 import static io.dotkv.launcher.fuzz.FuzzSteps.call;
 import static io.dotkv.launcher.fuzz.FuzzSteps.kind;
 import static io.dotkv.launcher.fuzz.FuzzSteps.method;
@@ -16,14 +15,14 @@ import com.nimbusds.jose.util.Base64URL;
 import io.dotkv.cluster.api.state.AccessRecord;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.PemReader;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.security.policy.AccessPolicy;
 import io.dotkv.security.policy.PolicyChanges;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
-import io.dotkv.net.CertificateName;
-import io.dotkv.tls.PemFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;

@@ -2,10 +2,10 @@ package io.dotkv.security;
 
 import com.google.common.collect.MapMaker;
 import com.google.rpc.Code;
+import io.dotkv.net.CertificateName;
 import io.dotkv.security.policy.PolicyRegister;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.tls.CertificateChain;
-import io.dotkv.net.CertificateName;
 import io.dotkv.tls.DeniedException;
 import io.grpc.Metadata;
 import java.security.cert.X509Certificate;

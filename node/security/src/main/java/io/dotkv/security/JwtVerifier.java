@@ -1,6 +1,5 @@
 package io.dotkv.security;
 
-import io.dotkv.net.PemReader;
 import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -17,8 +16,8 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.dotkv.net.PemReader;
 import io.dotkv.tls.DeniedException;
-import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;

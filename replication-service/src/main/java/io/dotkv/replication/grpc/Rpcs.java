@@ -1,6 +1,7 @@
 package io.dotkv.replication.grpc;
 
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.net.HostPort;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Principal;
@@ -9,7 +10,6 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.grpc.stream.AnswerStream;
 import io.dotkv.replication.grpc.stream.StreamBudget;
-import io.dotkv.net.HostPort;
 import io.dotkv.wire.TraceHeaders;
 import io.grpc.Context;
 import io.grpc.Deadline;

@@ -1,15 +1,13 @@
 package io.dotkv.client.internal;
 
+import io.dotkv.client.call.Credentials;
 import io.dotkv.net.CertificateFolder;
 import io.dotkv.net.PemReader;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.GrpcSslContexts;
-import io.dotkv.client.call.Credentials;
-
-
 import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +89,9 @@ public final class ChannelSecurity {
         return of(
                 new Renewable<>(
                         ClientTls.read(folder),
-                        former -> former.texts().equals(CertificateFolder.texts(folder)) ? former : ClientTls.read(folder)),
+                        former -> former.texts().equals(CertificateFolder.texts(folder))
+                                ? former
+                                : ClientTls.read(folder)),
                 token);
     }
 

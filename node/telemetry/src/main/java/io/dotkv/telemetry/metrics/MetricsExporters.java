@@ -1,11 +1,11 @@
 package io.dotkv.telemetry.metrics;
 
 import com.google.common.base.Suppliers;
+import io.dotkv.net.HostPort;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.connection.HttpPort;
 import io.dotkv.server.http.HttpResponder;
 import io.dotkv.telemetry.otlp.OtlpTarget;
-import io.dotkv.net.HostPort;
 import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
 import io.opentelemetry.exporter.prometheus.PrometheusMetricReader;

@@ -3,14 +3,14 @@ package io.dotkv.telemetry.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.net.CertificateName;
+import io.dotkv.net.HostPort;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.connection.HttpPort;
 import io.dotkv.server.http.HttpResponder;
 import io.dotkv.tls.CertificateAuthority;
-import io.dotkv.net.CertificateName;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.TlsFiles;
-import io.dotkv.net.HostPort;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,12 +1,11 @@
 package io.dotkv.cli.api;
 
-import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.call.Credentials;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Renewable;
-import io.dotkv.tls.PemFiles;
+import io.dotkv.net.PemReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

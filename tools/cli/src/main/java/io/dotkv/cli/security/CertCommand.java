@@ -1,7 +1,5 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.net.CertificateFolder;
-import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Splitter;
@@ -13,10 +11,11 @@ import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Client;
 import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.PemReader;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.tls.CertificateAuthority;
-import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -164,7 +163,8 @@ public final class CertCommand extends GroupCommand {
                     .addAllHosts(hosts)
                     .setPublicKey(ByteString.copyFrom(key.getPublic().getEncoded()))
                     .build();
-            try (Client client = options.openClientWith(ChannelSecurity.of(new CertificateFolder(trust.roots(), trust.chain(), trust.key()), ""))) {
+            try (Client client = options.openClientWith(
+                    ChannelSecurity.of(new CertificateFolder(trust.roots(), trust.chain(), trust.key()), ""))) {
                 TlsFiles.write(
                         out,
                         roots,

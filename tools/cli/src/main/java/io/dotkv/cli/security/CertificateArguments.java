@@ -1,15 +1,14 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.Client;
+import io.dotkv.net.PemReader;
 import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.tls.CertificateChain;
 import io.dotkv.tls.DeniedException;
-import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.RevocationList;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;

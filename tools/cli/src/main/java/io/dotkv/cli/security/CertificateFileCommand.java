@@ -1,6 +1,5 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.collect.ImmutableMap;
@@ -13,7 +12,7 @@ import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.net.CertificateName;
-import io.dotkv.tls.PemFiles;
+import io.dotkv.net.PemReader;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

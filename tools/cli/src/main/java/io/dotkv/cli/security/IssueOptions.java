@@ -1,11 +1,10 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.tls.CertificateAuthority;
 import io.dotkv.net.CertificateName;
-import io.dotkv.tls.PemFiles;
+import io.dotkv.net.PemReader;
+import io.dotkv.tls.CertificateAuthority;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,11 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.net.PemReader;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.Client;
+import io.dotkv.net.PemReader;
 import io.dotkv.proto.security.v1.Token;
-import io.dotkv.tls.PemFiles;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
