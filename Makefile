@@ -2,6 +2,8 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := build
 .DELETE_ON_ERROR:
+# Checks and benchmarks never go to the cluster of somebody's current context.
+export DOTKV_CONTEXT := none
 
 JDK := $(shell .mvn/find-jdk)
 MVN := JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow $(MAVEN_OPTS)" mvn -B -ntp

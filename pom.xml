@@ -473,6 +473,10 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>${jvm.flags} -XX:+UseSerialGC ${test.compiler} -ea -Xmx${test.heap}</argLine>
+          <!-- Processes that tests start never go to the cluster of somebody's current context. -->
+          <environmentVariables>
+            <DOTKV_CONTEXT>none</DOTKV_CONTEXT>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
         </configuration>

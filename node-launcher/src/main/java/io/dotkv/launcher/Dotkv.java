@@ -60,7 +60,7 @@ public final class Dotkv implements Runnable {
             String first = typed.isEmpty() ? "" : typed.getFirst();
             // Keys and values may begin with @; a node has options only, and takes them from files.
             boolean isNode = first.equals("node");
-            return commandLine(console, neededFor(first))
+            return commandLine(console, neededFor(typed))
                     .setExpandAtFiles(isNode)
                     .execute((isNode ? OptionsFile.expand(typed) : typed).toArray(String[]::new));
         } catch (Arguments.NotText | UsageException refused) {
@@ -69,7 +69,12 @@ public final class Dotkv implements Runnable {
     }
 
     /** To read the options of all commands takes longer than most commands run. */
-    private static List<Class<?>> neededFor(String first) {
+    private static List<Class<?>> neededFor(List<String> arguments) {
+        int at = 0;
+        while (at < arguments.size() && arguments.get(at).matches("--trace|--context(=.*)?")) {
+            at += arguments.get(at).equals("--context") ? 2 : 1;
+        }
+        String first = at < arguments.size() ? arguments.get(at) : "";
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type != HelpCommand.class && type != CompletionCommand.class)
                 .filter(type -> type.getAnnotation(Command.class).name().equals(first))

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /**
  * One run of the program: what it said and how it ended.
@@ -25,30 +26,37 @@ public record Run(int exitCode, ByteString bytes, String err) {
 
     /** Runs the program with this standard input. */
     public static Run withInput(ByteString in, String... arguments) {
+        return withVariables(Map.of(), in, arguments);
+    }
+
+    /** The same with variables for contexts. Without them, a run has no home folder. */
+    public static Run withVariables(Map<String, String> variables, ByteString in, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Run run = onto(out, in, arguments);
+        Run run = onto(out, in, Screen.NONE, variables, arguments);
         return new Run(run.exitCode, ByteString.copyFrom(out.toByteArray()), run.err);
     }
 
     /** Runs the program where a person sits at a terminal and types this. */
     static Run atTerminal(String typed, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Run run = onto(out, ByteString.copyFromUtf8(typed), new Screen(true, true, true, 80), arguments);
+        Run run = onto(out, ByteString.copyFromUtf8(typed), new Screen(true, true, true, 80), Map.of(), arguments);
         return new Run(run.exitCode, ByteString.copyFrom(out.toByteArray()), run.err);
     }
 
     /** Runs the program with this standard input and output. */
     static Run onto(OutputStream out, ByteString in, String... arguments) {
-        return onto(out, in, Screen.NONE, arguments);
+        return onto(out, in, Screen.NONE, Map.of(), arguments);
     }
 
-    private static Run onto(OutputStream out, ByteString in, Screen screen, String... arguments) {
+    private static Run onto(
+            OutputStream out, ByteString in, Screen screen, Map<String, String> variables, String... arguments) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = new Console(
                 new ByteArrayInputStream(in.toByteArray()),
                 new CheckedOutput(out),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
-                screen);
+                screen,
+                variables);
         int exitCode = Dotkv.run(console, arguments);
         return new Run(exitCode, ByteString.EMPTY, err.toString(StandardCharsets.UTF_8));
     }

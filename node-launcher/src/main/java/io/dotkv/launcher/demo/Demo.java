@@ -4,6 +4,7 @@ import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.process.Child;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.cli.api.process.Readiness;
+import io.dotkv.cli.context.ContextStore;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.kernel.system.PrivateFiles;
 import java.io.IOException;
@@ -90,14 +91,16 @@ final class Demo {
         snapshot()
                 .forEach((node, process) -> out.println("  " + node.name() + " serves on " + node.localhost()
                         + "  (process " + process.pid() + ", log " + log(node) + ")"));
-        section("Try it, in another terminal:", Examples.dotkv(program.typed(), endpoints));
+        // The examples must not write to the cluster of a context.
+        String dotkv = program.typed() + (new ContextStore(console).selected().isPresent() ? " --context none" : "");
+        section("Try it, in another terminal:", Examples.dotkv(dotkv, endpoints));
         section("With grpcurl:", Examples.grpcurl(endpoints));
         DemoNode victim = nodes.get(nodes.size() / 2);
         Child child = snapshot().get(victim);
         if (child != null && nodes.size() > 1) {
             section(
                     "Kill a node; the others keep serving:",
-                    Examples.kill(program.typed(), endpoints, victim.name(), child.pid()));
+                    Examples.kill(dotkv, endpoints, victim.name(), child.pid()));
         }
         out.println();
         out.println("Ctrl-C stops all of them.");

@@ -11,6 +11,8 @@ import io.dotkv.cli.backup.RestoreCommand;
 import io.dotkv.cli.backup.RowVerifier;
 import io.dotkv.cli.cluster.ClusterCommand;
 import io.dotkv.cli.cluster.ScrubCommand;
+import io.dotkv.cli.context.ContextCommand;
+import io.dotkv.cli.context.ContextOption;
 import io.dotkv.cli.feed.HistoryCommand;
 import io.dotkv.cli.feed.WatchCommand;
 import io.dotkv.cli.keys.CombineCommand;
@@ -79,7 +81,8 @@ public final class Commands implements IFactory {
             DumpCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
-            ScrubCommand.class);
+            ScrubCommand.class,
+            ContextCommand.class);
 
     private final Console console;
     private final RowVerifier rows;
@@ -92,9 +95,14 @@ public final class Commands implements IFactory {
     /** A program with these commands, whose failures become sentences and exit codes. */
     public CommandLine commandLine(Object program, List<Class<?>> commands) {
         TraceOption trace = new TraceOption();
-        CommandLine line = new CommandLine(program, this).addMixin("trace", trace);
+        ContextOption context = new ContextOption();
+        CommandLine line =
+                new CommandLine(program, this).addMixin("context", context).addMixin("trace", trace);
         commands.forEach(line::addSubcommand);
-        return line.setExecutionStrategy(parsed -> trace.around(parsed, console, () -> execute(parsed)));
+        return line.setExecutionStrategy(parsed -> {
+            context.apply(parsed, console);
+            return trace.around(parsed, console, () -> execute(parsed));
+        });
     }
 
     /** Applies to the commands that the line has by now. */

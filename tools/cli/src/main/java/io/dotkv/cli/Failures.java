@@ -4,6 +4,7 @@ import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Mixins;
 import io.dotkv.cli.api.OutputLost;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.backup.BackupException;
@@ -30,7 +31,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -105,6 +105,9 @@ final class Failures implements IExecutionExceptionHandler {
         /** The first unknown option among what was not understood says most. */
         private static String sentence(UnmatchedArgumentException unmatched) {
             for (String argument : unmatched.getUnmatched()) {
+                if (argument.matches("--context(=.*)?")) {
+                    return "there is no option --context here. It stands before the command: dotkv --context NAME …";
+                }
                 if (argument.startsWith("-") && argument.length() > 1) {
                     return "there is no option " + argument;
                 }
@@ -167,10 +170,10 @@ final class Failures implements IExecutionExceptionHandler {
 
     private int tell(CommandLine command, int exitCode, String reason, String outcome, String sentence) {
         console.say(sentence);
-        if (mixin(command.getCommandSpec(), OutputOption.class)
+        if (Mixins.find(command.getCommandSpec(), OutputOption.class)
                 .filter(output -> output.form() == Output.JSON)
                 .isPresent()) {
-            Optional<String> requestId = mixin(command.getCommandSpec(), WriteOptions.class)
+            Optional<String> requestId = Mixins.find(command.getCommandSpec(), WriteOptions.class)
                     .filter(WriteOptions::isNamed)
                     .map(WriteOptions::requestId);
             console.out().println(json(exitCode, reason, outcome, requestId, sentence));
@@ -187,18 +190,5 @@ final class Failures implements IExecutionExceptionHandler {
         failure.put("message", sentence);
         failure.put("exitCode", exitCode);
         return Json.of((Object) Map.of("failure", failure));
-    }
-
-    private static <T> Optional<T> mixin(CommandSpec command, Class<T> type) {
-        return mixins(command)
-                .map(CommandSpec::userObject)
-                .filter(type::isInstance)
-                .map(type::cast)
-                .findFirst();
-    }
-
-    /** Those of the command, and those that these have. */
-    private static Stream<CommandSpec> mixins(CommandSpec command) {
-        return command.mixins().values().stream().flatMap(mixin -> Stream.concat(Stream.of(mixin), mixins(mixin)));
     }
 }

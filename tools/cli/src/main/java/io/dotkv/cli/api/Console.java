@@ -7,6 +7,8 @@ import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,9 +26,19 @@ public final class Console {
     private final PrintStream errBytes;
     private final PrintStream err;
     private final Screen screen;
+    private final Map<String, String> variables;
 
-    /** A console of these streams; a write to {@code bytes} that fails ends the command. */
+    /**
+     * A console of these streams, without variables and so without a home folder; a write to {@code bytes} that fails
+     * ends the command.
+     */
     public Console(InputStream in, CheckedOutput bytes, PrintStream err, Screen screen) {
+        this(in, bytes, err, screen, Map.of());
+    }
+
+    /** The same with variables of the environment. */
+    public Console(InputStream in, CheckedOutput bytes, PrintStream err, Screen screen, Map<String, String> variables) {
+        this.variables = variables;
         this.in = in;
         this.bytes = bytes;
         this.out = new PrintStream(new EscapedOutput(bytes), false, StandardCharsets.UTF_8);
@@ -40,7 +52,26 @@ public final class Console {
                 new FileInputStream(FileDescriptor.in),
                 CheckedOutput.ofProcess(),
                 new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8),
-                Screen.ofProcess());
+                Screen.ofProcess(),
+                System.getenv());
+    }
+
+    /** A variable of the environment, unless it is empty. */
+    public Optional<String> variable(String name) {
+        return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    /**
+     * The folder of this program in a base directory of XDG; nothing for a user without a home.
+     *
+     * @param inHome where the base directory is unless its variable has an absolute path
+     */
+    public Optional<Path> userFolder(String variable, String inHome) {
+        return variable(variable)
+                .map(Path::of)
+                .filter(Path::isAbsolute)
+                .or(() -> variable("HOME").map(home -> Path.of(home, inHome)))
+                .map(base -> base.resolve("dotkv"));
     }
 
     public InputStream in() {

@@ -36,6 +36,28 @@ public final class CredentialOptions {
 
     private @Nullable String token;
 
+    /** Credentials of these files, whatever the variables say. */
+    public static CredentialOptions of(@Nullable Path certs, @Nullable Path tokenFile) {
+        CredentialOptions credentials = new CredentialOptions();
+        credentials.certs = certs;
+        credentials.tokenFile = tokenFile;
+        credentials.token = tokenFile == null ? "" : null;
+        return credentials;
+    }
+
+    public boolean hasCerts() {
+        return certs != null;
+    }
+
+    public void useCertsOf(CredentialOptions other) {
+        certs = other.certs;
+    }
+
+    public void useTokenOf(CredentialOptions other) {
+        tokenFile = other.tokenFile;
+        token = other.token;
+    }
+
     /** The folder of the certificates, or a usage error. */
     public Path folder() {
         refuse(certs == null, "this command needs --certs");

@@ -6,6 +6,7 @@ import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,12 +21,20 @@ public final class EndpointOption {
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "${env:DOTKV_ENDPOINT:-" + DEFAULT + "}",
             converter = Converter.class,
-            description = "Nodes to connect to, tried in this order; also read from DOTKV_ENDPOINT. Default: " + DEFAULT
-                    + ".")
+            description =
+                    "Nodes to connect to, tried in this order; also read from DOTKV_ENDPOINT. Default: those of the context, or "
+                            + DEFAULT + ".")
     private List<Endpoint> endpoints = List.of();
 
     @Mixin
     private CredentialOptions credentials = new CredentialOptions();
+
+    private @Nullable DotKv shared;
+
+    /** Has {@link #open} lend this client, which has the same credentials. */
+    public void share(DotKv client) {
+        shared = client;
+    }
 
     public CredentialOptions credentials() {
         return credentials;
@@ -38,7 +47,9 @@ public final class EndpointOption {
 
     /** A client that tries these endpoints in their order, each once. */
     public DotKv open(Duration timeout) {
-        return Connection.open(settings(timeout));
+        return shared == null
+                ? Connection.open(settings(timeout))
+                : shared.borrowed().withTimeout(timeout).at(endpoints);
     }
 
     /** The endpoints: at least one. */
