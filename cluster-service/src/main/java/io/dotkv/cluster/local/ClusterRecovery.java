@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.ClusterStore.Document;
 import io.dotkv.cluster.api.ClusterStore.Saved;
 import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorRecord;
+import io.dotkv.cluster.api.state.AcceptorId;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.register.RegisterNode;
 import io.dotkv.cluster.register.format.RegisterFormat;
@@ -27,7 +28,7 @@ public final class ClusterRecovery {
     }
 
     /** What the survivor knows: itself, and who accepts. */
-    public record Survivor(NodeId node, ClusterState state) {}
+    public record Survivor(NodeId node, String instance, ClusterState state) {}
 
     /**
      * What is on the disk.
@@ -35,7 +36,8 @@ public final class ClusterRecovery {
      * @throws IOException when there is nothing, or it is damaged; says so
      */
     public Survivor survivor() throws IOException {
-        return new Survivor(record().self().node(), known().state());
+        AcceptorId self = record().self();
+        return new Survivor(self.node(), self.instance(), known().state());
     }
 
     /**

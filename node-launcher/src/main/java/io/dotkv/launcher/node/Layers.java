@@ -16,6 +16,7 @@ import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.replication.feed.ConsumerGroup;
@@ -136,6 +137,14 @@ final class Layers {
     /** Begins to work, once other nodes can call. */
     void start() {
         assembly.start();
+    }
+
+    /** A pod runs all layers. */
+    void startSupervisor(PodSupervisor pod) {
+        pod.start(
+                Objects.requireNonNull(cluster),
+                Objects.requireNonNull(storage),
+                Objects.requireNonNull(replication).admin());
     }
 
     /** The services to offer. */

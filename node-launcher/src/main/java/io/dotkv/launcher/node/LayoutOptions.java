@@ -83,6 +83,11 @@ final class LayoutOptions {
         }
     }
 
+    /** For a zone that is known only at the start. */
+    void setZone(String name) {
+        zone = name;
+    }
+
     /** The choice that the options make for a process with these layers, or a usage error. */
     NodeSettings.LayoutChoice choice(Set<Service> running) {
         refuseWithout(running, Service.CLUSTER, "--replicas", replicas);

@@ -4,6 +4,7 @@ import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.process.ParentWatch;
 import io.dotkv.cli.api.process.Signal;
 import io.dotkv.cli.api.process.Signals;
+import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
@@ -56,6 +57,7 @@ final class Node {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile boolean failed;
     private volatile boolean isStopped;
+    private volatile Optional<PodSupervisor> pod = Optional.empty();
     private boolean serving;
 
     Node(NodeSettings settings, LogQueue log) throws IOException {
@@ -93,19 +95,20 @@ final class Node {
     }
 
     /** Runs a node until the process is told to end; the exit code. */
-    static int run(NodeSettings settings) throws InterruptedException {
+    static int run(NodeSettings settings, Optional<PodSupervisor> pod) throws InterruptedException {
         settings.live().logs().format().install(settings.name().name());
         LogQueue log = LogQueue.install();
         try (Signals signals = new Signals()) {
             // Tools send it to have files read again, and a service manager would not restart a node that it stopped.
             signals.on(Signal.HUP, () -> LOG.info("node {} ignores SIGHUP; SIGTERM stops it", settings.name()));
-            return run(settings, log);
+            return run(settings, pod, log);
         } finally {
             log.stop();
         }
     }
 
-    private static int run(NodeSettings settings, LogQueue log) throws InterruptedException {
+    private static int run(NodeSettings settings, Optional<PodSupervisor> pod, LogQueue log)
+            throws InterruptedException {
         if (!canOpenEnough(settings) || !canListen(settings)) {
             return FAILED;
         }
@@ -115,6 +118,7 @@ final class Node {
         try {
             DataFolder.prepare(settings);
             node = new Node(settings, log);
+            node.pod = pod;
             built.complete(Optional.of(node));
         } catch (IOException | EngineException e) {
             LOG.error("node {} cannot start: {}{}", settings.name(), e.getMessage(), FileErrors.behind(e));
@@ -192,6 +196,7 @@ final class Node {
      * The exit code of a process that a signal ends is the signal's; one that stopped as it was told to ends with 0.
      */
     private void stopAndHalt() {
+        pod.ifPresent(PodSupervisor::awaitStop);
         stop();
         log.stop();
         Runtime.getRuntime().halt(failed || !isStopped ? FAILED : 0);
@@ -223,6 +228,7 @@ final class Node {
                         : settings.storage().engine().name());
         LOG.info("node {} may use {}", settings.name(), settings.memory());
         layers.start();
+        pod.ifPresent(layers::startSupervisor);
         ports.scheduler().execute(this::watchHealth);
         ports.scheduler().schedule(this::giveBackMemory, GIVE_BACK_NANOS);
         return true;
@@ -241,7 +247,7 @@ final class Node {
     }
 
     private void watchHealth() {
-        boolean now = isServing(layers.replication());
+        boolean now = isServing(layers.replication()) && pod.stream().allMatch(PodSupervisor::isReady);
         if (now != serving) {
             serving = now;
             server.setServing(now);
@@ -261,6 +267,7 @@ final class Node {
     }
 
     private void fail(Throwable cause) {
+        pod.ifPresent(own -> own.onFatal(String.valueOf(cause.getMessage())));
         if (cause instanceof ClusterStoppedException && layers.isLeavingForGood()) {
             LOG.info("node {} has left the cluster", settings.name());
         } else {
@@ -276,6 +283,7 @@ final class Node {
             return;
         }
         LOG.info("node {} stops", settings.name());
+        pod.ifPresent(PodSupervisor::stop);
         server.leaveService();
         drain(layers.replication());
         metrics.close();

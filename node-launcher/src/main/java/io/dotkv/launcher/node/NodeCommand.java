@@ -6,6 +6,9 @@ import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.discovery.NameCache;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.launcher.kubernetes.PodName;
+import io.dotkv.launcher.kubernetes.PodStart;
+import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.server.WireCompression;
@@ -85,6 +88,9 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Mixin
     private LayoutOptions layout = new LayoutOptions();
+
+    @Mixin
+    private KubernetesOptions kubernetes = new KubernetesOptions();
 
     @Option(
             names = "--engine",
@@ -188,7 +194,20 @@ public final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         NameCache.shorten();
-        return Node.run(settings());
+        NodeSettings settings = settings();
+        Optional<PodName> pod = kubernetes.pod(settings);
+        return pod.isPresent() ? runAs(pod.get(), settings) : Node.run(settings, Optional.empty());
+    }
+
+    private int runAs(PodName pod, NodeSettings settings) throws IOException, InterruptedException {
+        settings.live().logs().format().install(settings.name().name());
+        PodStart start = KubernetesOptions.startOf(pod, settings);
+        start.await(settings.joining().expect());
+        kubernetes.zoneOf(pod, start).ifPresent(layout::setZone);
+        PodSupervisor supervisor = start.supervisor();
+        int exitCode = Node.run(settings(), Optional.of(supervisor));
+        supervisor.clearVolume();
+        return exitCode;
     }
 
     /** The settings that the options make, or a usage error. */
@@ -209,7 +228,7 @@ public final class NodeCommand implements Callable<Integer> {
         refuse(
                 defaultDeadlineMillis < 1 || maxDeadlineMillis < defaultDeadlineMillis,
                 "--default-deadline-ms takes 1 up to --max-deadline-ms");
-        return new NodeSettings(
+        NodeSettings settings = new NodeSettings(
                 running,
                 nodeName(),
                 listen,
@@ -237,6 +256,8 @@ public final class NodeCommand implements Callable<Integer> {
                 memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable()),
                 security.settings(nodeName().name(), listen),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
+        kubernetes.check(settings);
+        return settings;
     }
 
     private NodeId nodeName() {
