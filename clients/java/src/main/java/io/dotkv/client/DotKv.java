@@ -7,7 +7,10 @@ import io.dotkv.client.call.Retry;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.ClientSettings;
+import io.dotkv.client.keys.Keys;
 import io.dotkv.client.strict.Strict;
+import io.dotkv.client.types.Types;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
@@ -46,6 +49,36 @@ public final class DotKv implements AutoCloseable {
 
     public static Builder builder() {
         return new Builder();
+    }
+
+    /** Ordinary keys, with text as keys and values. */
+    public Keys<String, String> keys() {
+        return keys(Codec.text());
+    }
+
+    /** Ordinary keys, with text as keys. */
+    public <V> Keys<String, V> keys(Codec<V> values) {
+        return keys(Codec.text(), values);
+    }
+
+    /** Ordinary keys. */
+    public <K, V> Keys<K, V> keys(Codec<K> keys, Codec<V> values) {
+        return new Keys<>(caller, keys, values);
+    }
+
+    /** Counters, sets, flags, registers and maps, with text as keys, elements and values. */
+    public Types<String, String> types() {
+        return types(Codec.text());
+    }
+
+    /** Data types, with text as keys. */
+    public <V> Types<String, V> types(Codec<V> values) {
+        return types(Codec.text(), values);
+    }
+
+    /** Data types. */
+    public <K, V> Types<K, V> types(Codec<K> keys, Codec<V> values) {
+        return new Types<>(caller, keys, values);
     }
 
     /** Linearizable keys with text as values, and sequences. */

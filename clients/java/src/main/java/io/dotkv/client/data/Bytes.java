@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,35 @@ public final class Bytes implements Comparable<Bytes> {
 
     public boolean isEmpty() {
         return bytes.length == 0;
+    }
+
+    public byte byteAt(int index) {
+        return bytes[index];
+    }
+
+    /** The bytes from an index, inclusive, to another, exclusive. */
+    public Bytes slice(int from, int to) {
+        Objects.checkFromToIndex(from, to, bytes.length);
+        return new Bytes(Arrays.copyOfRange(bytes, from, to));
+    }
+
+    /** These bytes, followed by others. */
+    public Bytes concat(Bytes more) {
+        byte[] both = Arrays.copyOf(bytes, Math.addExact(size(), more.size()));
+        System.arraycopy(more.bytes, 0, both, size(), more.size());
+        return new Bytes(both);
+    }
+
+    public boolean startsWith(Bytes prefix) {
+        return hasAt(0, prefix);
+    }
+
+    public boolean endsWith(Bytes suffix) {
+        return hasAt(size() - suffix.size(), suffix);
+    }
+
+    private boolean hasAt(int from, Bytes part) {
+        return part.size() <= size() && Arrays.equals(bytes, from, from + part.size(), part.bytes, 0, part.size());
     }
 
     /** A copy. */

@@ -46,6 +46,21 @@ public record Content<V>(
         return new Content<>(Set.of(), List.of(), Optional.empty(), 0, Set.of(), Set.of(), Map.of(), List.of());
     }
 
+    /** The content of a key that has these plain values, newest first, and nothing else. */
+    public static <V> Content<V> ofValues(List<V> values) {
+        return values.isEmpty()
+                ? empty()
+                : new Content<>(
+                        Set.of(DataType.REGISTER),
+                        List.copyOf(values),
+                        Optional.empty(),
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        Map.of(),
+                        List.of());
+    }
+
     /** Whether no type is there. */
     public boolean isEmpty() {
         return types.isEmpty();

@@ -2,11 +2,15 @@ package io.dotkv.cli.api;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.internal.Messages;
+import io.dotkv.client.internal.Times;
 import io.dotkv.proto.replication.v1.Entry;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.Value;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Base64;
 import java.util.Locale;
 
 /**
@@ -31,18 +35,23 @@ public final class DisplayText {
     }
 
     /** Clean UTF-8 without control characters as it is; otherwise base64, named as such. */
+    public static String text(Bytes bytes) {
+        return bytes.text()
+                .filter(text -> text.codePoints()
+                        .noneMatch(point -> Character.isISOControl(point) && point != '\n' && point != '\t'))
+                .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+
     public static String text(ByteString bytes) {
-        if (bytes.isValidUtf8()) {
-            String text = bytes.toStringUtf8();
-            if (text.codePoints().noneMatch(point -> Character.isISOControl(point) && point != '\n' && point != '\t')) {
-                return text;
-            }
-        }
-        return "base64:" + java.util.Base64.getEncoder().encodeToString(bytes.toByteArray());
+        return text(Messages.bytes(bytes));
+    }
+
+    public static String text(ByteString bytes, int room) {
+        return text(Messages.bytes(bytes), room);
     }
 
     /** The same, at most so many characters of it; what is cut off is counted. */
-    public static String text(ByteString bytes, int room) {
+    public static String text(Bytes bytes, int room) {
         String text = text(bytes);
         if (text.length() <= room) {
             return text;
@@ -52,6 +61,10 @@ public final class DisplayText {
     }
 
     /** The same on one line: line feeds and tabs are written as {@code \n} and {@code \t}. */
+    public static String line(Bytes bytes) {
+        return line(text(bytes));
+    }
+
     public static String line(ByteString bytes) {
         return line(text(bytes));
     }
@@ -60,10 +73,12 @@ public final class DisplayText {
         return text.replace("\n", "\\n").replace("\t", "\\t");
     }
 
+    public static String time(Instant time) {
+        return time.truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
     public static String time(Timestamp time) {
-        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
-                .truncatedTo(ChronoUnit.MILLIS)
-                .toString();
+        return time(Times.instant(time));
     }
 
     public static String count(long number, String one, String many) {

@@ -14,6 +14,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import io.dotkv.client.data.Bytes;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.Collection;
@@ -51,6 +52,11 @@ public final class Json {
         return LINE.toJson(tree(value));
     }
 
+    /** The same over several lines. */
+    public static String lines(Object value) {
+        return LINES.toJson(tree(value));
+    }
+
     /** Some fields of a message, by their names in JSON, with spaces between them. */
     public static Map<String, Object> fields(MessageOrBuilder message, String names) {
         Map<String, Object> some = new LinkedHashMap<>();
@@ -78,6 +84,7 @@ public final class Json {
             case Float number when !Float.isFinite(number) -> JsonNull.INSTANCE;
             case Number number -> new JsonPrimitive(number);
             case Boolean truth -> new JsonPrimitive(truth);
+            case Bytes bytes -> new JsonPrimitive(Base64.getEncoder().encodeToString(bytes.toByteArray()));
             case ByteString bytes -> new JsonPrimitive(Base64.getEncoder().encodeToString(bytes.toByteArray()));
             case EnumValueDescriptor constant -> new JsonPrimitive(constant.getName());
             case Timestamp time -> new JsonPrimitive(Timestamps.toString(time));

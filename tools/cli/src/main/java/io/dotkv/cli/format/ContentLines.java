@@ -2,9 +2,13 @@ package io.dotkv.cli.format;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.proto.replication.v1.RegisterValue;
-import io.dotkv.proto.replication.v1.SetValue;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import io.dotkv.client.internal.ContentMessages;
+import io.dotkv.client.internal.Messages;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -13,36 +17,34 @@ public final class ContentLines {
     private ContentLines() {}
 
     /** Gives each value with its label: the fields that lead to it, and its type. */
-    public static void each(Content content, String within, BiConsumer<String, ByteString> row) {
-        for (RegisterValue value : content.getRegister().getValuesList()) {
-            row.accept(within + "value", DisplayText.bytes(value));
+    public static void each(Content<Bytes> content, String within, BiConsumer<String, Bytes> row) {
+        content.register().forEach(value -> row.accept(within + "value", value));
+        content.lastWrite().ifPresent(value -> row.accept(within + "last-write", value));
+        if (content.has(DataType.COUNTER)) {
+            row.accept(within + "counter", Bytes.of(Long.toString(content.counter())));
         }
-        if (content.hasLastWrite()) {
-            row.accept(within + "last-write", DisplayText.bytes(content.getLastWrite()));
+        content.set().forEach(element -> row.accept(within + "set", element));
+        content.removeWinsSet().forEach(element -> row.accept(within + "remove-wins-set", element));
+        if (content.flag()) {
+            row.accept(within + "flag", Bytes.of("on"));
         }
-        if (content.hasCounter()) {
-            row.accept(
-                    within + "counter", text(Long.toString(content.getCounter().getValue())));
+        if (!content.disableWinsFlag()) {
+            row.accept(within + "disable-wins-flag", Bytes.of("off"));
         }
-        elements(content.getSet(), within + "set", row);
-        elements(content.getRemoveWinsSet(), within + "remove-wins-set", row);
-        if (content.hasFlag()) {
-            row.accept(within + "flag", text("on"));
-        }
-        if (content.hasDisableWinsFlag()) {
-            row.accept(within + "disable-wins-flag", text("off"));
-        }
-        new TreeMap<>(content.getMap().getFieldsMap())
-                .forEach((name, field) ->
-                        each(field, within + DisplayText.line(ByteString.copyFromUtf8(name)) + " ", row));
+        new TreeMap<>(content.map())
+                .forEach((name, field) -> each(field, within + DisplayText.line(Bytes.of(name)) + " ", row));
     }
 
-    private static void elements(SetValue set, String label, BiConsumer<String, ByteString> row) {
-        set.getElementsList().forEach(element -> row.accept(label, text(element)));
-        set.getRawElementsList().forEach(element -> row.accept(label, element));
+    public static void each(
+            io.dotkv.proto.replication.v1.Content content, String within, BiConsumer<String, ByteString> row) {
+        each(
+                ContentMessages.decode(content, Codec.binary()),
+                within,
+                (label, value) -> row.accept(label, Messages.of(value)));
     }
 
-    private static ByteString text(String value) {
-        return ByteString.copyFromUtf8(value);
+    /** The name of a type in commands. */
+    public static String name(DataType type) {
+        return type.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

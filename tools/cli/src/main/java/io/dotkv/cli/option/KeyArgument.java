@@ -2,6 +2,7 @@ package io.dotkv.cli.option;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
+import io.dotkv.client.data.Bytes;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -12,6 +13,10 @@ public final class KeyArgument {
 
     @Mixin
     private KeyForm writing = new KeyForm();
+
+    public Bytes data() {
+        return writing.data(key);
+    }
 
     public ByteString bytes() {
         return writing.bytes(key);

@@ -5,6 +5,8 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.internal.Messages;
 import io.dotkv.kernel.Key;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -37,21 +39,25 @@ public final class KeyForm {
     }
 
     /** The bytes of a key that is written so. */
-    public ByteString bytes(String key) {
-        ByteString bytes = decoded(key);
+    public Bytes data(String key) {
+        Bytes bytes = decoded(key);
         refuse(
                 bytes.isEmpty() || bytes.size() > Key.MAX_BYTES,
                 "KEY has " + bytes.size() + " bytes; a key has 1 to " + Key.MAX_BYTES);
         return bytes;
     }
 
-    private ByteString decoded(String key) {
+    public ByteString bytes(String key) {
+        return Messages.of(data(key));
+    }
+
+    private Bytes decoded(String key) {
         try {
             return switch (rawKey) {
-                case null -> ByteString.copyFromUtf8(key);
-                case HEX -> ByteString.copyFrom(HexFormat.of().parseHex(key));
+                case null -> Bytes.of(key);
+                case HEX -> Bytes.copyOf(HexFormat.of().parseHex(key));
                 case BASE64 ->
-                    ByteString.copyFrom(
+                    Bytes.copyOf(
                             Base64.getDecoder().decode(key.replace('-', '+').replace('_', '/')));
             };
         } catch (IllegalArgumentException malformed) {

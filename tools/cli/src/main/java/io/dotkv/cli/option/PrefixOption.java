@@ -8,6 +8,10 @@ public final class PrefixOption {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
     private String prefix = "";
 
+    public String text() {
+        return prefix;
+    }
+
     public ByteString bytes() {
         return ByteString.copyFromUtf8(prefix);
     }

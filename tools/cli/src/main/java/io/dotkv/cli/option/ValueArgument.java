@@ -4,6 +4,8 @@ import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.FileErrors;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.internal.Messages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -28,6 +30,10 @@ public final class ValueArgument {
     }
 
     public ByteString read(@Nullable String value, InputStream in) throws IOException {
+        return Messages.of(data(value, in));
+    }
+
+    public Bytes data(@Nullable String value, InputStream in) throws IOException {
         refuse(
                 (value == null) == (file == null),
                 "give either VALUE, or --file FILE, or - to read the value from standard input");
@@ -38,12 +44,12 @@ public final class ValueArgument {
                 return bounded(content);
             }
         }
-        return "-".equals(value) ? bounded(in) : ByteString.copyFromUtf8(value);
+        return "-".equals(value) ? bounded(in) : Bytes.of(value);
     }
 
-    private ByteString bounded(InputStream content) throws IOException {
+    private Bytes bounded(InputStream content) throws IOException {
         byte[] bytes = content.readNBytes(MAX_BYTES + 1);
         refuse(bytes.length > MAX_BYTES, "the value has more than " + MAX_BYTES + " bytes; no node takes that");
-        return ByteString.copyFrom(bytes);
+        return Bytes.copyOf(bytes);
     }
 }

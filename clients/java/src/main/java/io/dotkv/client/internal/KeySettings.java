@@ -1,0 +1,59 @@
+package io.dotkv.client.internal;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.client.call.Consistency;
+import io.dotkv.client.data.Codec;
+import io.dotkv.proto.replication.v1.ReadRequest;
+import io.dotkv.proto.replication.v1.ReadResponse;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import java.util.Optional;
+
+/**
+ * What a view of ordinary keys or data types puts into each request.
+ *
+ * @param sloppy empty for the default of the node
+ */
+public record KeySettings<K, V>(Codec<K> keys, Codec<V> values, Consistency consistency, Optional<Boolean> sloppy) {
+    public KeySettings(Codec<K> keys, Codec<V> values) {
+        this(keys, values, Consistency.QUORUM, Optional.empty());
+    }
+
+    public KeySettings<K, V> withConsistency(Consistency level) {
+        return new KeySettings<>(keys, values, level, sloppy);
+    }
+
+    public KeySettings<K, V> withSloppy(boolean isSloppy) {
+        return new KeySettings<>(keys, values, consistency, Optional.of(isSloppy));
+    }
+
+    public ByteString key(K key) {
+        return Messages.encode(keys, key);
+    }
+
+    public io.dotkv.proto.replication.v1.Consistency level() {
+        return Messages.of(consistency);
+    }
+
+    /** The read of everything under a key. */
+    public Call<ReadRequest, ReadResponse> read(ByteString key) {
+        ReadRequest request = ReadRequest.newBuilder()
+                .setRawKey(key)
+                .setConsistency(level())
+                .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
+                .build();
+        return Call.read(ReplicationServiceGrpc.getReadMethod(), request).about(key);
+    }
+
+    /** The id that the user gave a write, or else a new one. */
+    public static String requestId(String given) {
+        return given.isEmpty() ? Call.newRequestId() : given;
+    }
+
+    /** Refuses an empty id, with which each repetition would be another write. */
+    public static String checkedRequestId(String id) {
+        if (id.isBlank()) {
+            throw new IllegalArgumentException("a request id is not empty");
+        }
+        return id;
+    }
+}

@@ -1,0 +1,88 @@
+package io.dotkv.cli.format;
+
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The contents of a key as JSON, with the names that they have in the API. */
+public enum ContentJson {
+    /** As commands print it: also with the fields that are 0 or empty. */
+    OUTPUT,
+    /** As a dump has it: without those, with the fields of maps sorted, and with counters in quotes. */
+    DUMP;
+
+    /** In the form for output. */
+    public static Fields of(Content<Bytes> content) {
+        return OUTPUT.fields(content);
+    }
+
+    public Fields fields(Content<Bytes> content) {
+        Fields json = new Fields();
+        if (content.has(DataType.COUNTER)) {
+            json.with("counter", Map.of("value", this == DUMP ? Long.toString(content.counter()) : content.counter()));
+        }
+        if (content.has(DataType.SET)) {
+            json.with("set", set(content.set()));
+        }
+        if (content.has(DataType.REMOVE_WINS_SET)) {
+            json.with("removeWinsSet", set(content.removeWinsSet()));
+        }
+        if (content.flag()) {
+            json.with("flag", Map.of("state", "ON"));
+        }
+        if (!content.disableWinsFlag()) {
+            json.with("disableWinsFlag", Map.of("state", "OFF"));
+        }
+        if (content.has(DataType.REGISTER)) {
+            List<Fields> values =
+                    content.register().stream().map(ContentJson::value).toList();
+            json.with("register", new Fields().with("values", shown(values, values.isEmpty())));
+        }
+        json.with("lastWrite", content.lastWrite().map(ContentJson::value));
+        if (content.has(DataType.MAP)) {
+            Map<String, Fields> map =
+                    this == DUMP ? new TreeMap<>(Comparator.comparing(Bytes::of)) : new LinkedHashMap<>();
+            content.map().forEach((name, field) -> map.put(name, fields(field)));
+            json.with("map", new Fields().with("fields", shown(map, map.isEmpty())));
+        }
+        List<Fields> expiries = content.expiries().stream().map(this::expiry).toList();
+        return json.with("expiries", shown(expiries, expiries.isEmpty()));
+    }
+
+    public Fields set(Set<Bytes> elements) {
+        List<String> texts =
+                elements.stream().flatMap(element -> element.text().stream()).toList();
+        List<Bytes> others =
+                elements.stream().filter(element -> element.text().isEmpty()).toList();
+        return new Fields()
+                .with("elements", shown(texts, texts.isEmpty()))
+                .with("rawElements", shown(others, others.isEmpty()));
+    }
+
+    private static Fields value(Bytes value) {
+        return new Fields().bytes("value", "rawValue", value);
+    }
+
+    private Fields expiry(Content.Expiry<Bytes> expiry) {
+        return new Fields()
+                .with("type", expiry.type().name())
+                .with(
+                        "element",
+                        shown(
+                                expiry.element().orElse(Bytes.EMPTY),
+                                expiry.element().isEmpty()))
+                .with("position", shown(expiry.position(), expiry.position() == 0))
+                .with("expiresAt", expiry.expiresAt());
+    }
+
+    private Optional<Object> shown(Object value, boolean isEmpty) {
+        return isEmpty && this == DUMP ? Optional.empty() : Optional.of(value);
+    }
+}
