@@ -13,11 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>wire</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>tls</artifactId>
+      <artifactId>net</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -56,6 +56,19 @@ note() {
   previous=$1
 }
 
+# Turns a "line" that sets one of these options as NAME = VALUE, NAME: VALUE or DOTKV_NAME=VALUE into --NAME VALUE.
+as_option() {
+  local names='((memory[-_]mib)|(max[-_]value[-_]bytes)|engine)' value=$'(["\']?([0-9]+|[a-z]+)(["\' \t#].*)?)$'
+  local setting=$'^[ \t]*(export[ \t]+)?(--|DOTKV_)?'$names$'([ \t]*[=:][ \t]*|[ \t]+)'$value name=engine
+  shopt -s nocasematch
+  if [[ $line =~ $setting ]]; then
+    [ -z "${BASH_REMATCH[4]}" ] || name='memory-mib'
+    [ -z "${BASH_REMATCH[5]}" ] || name='max-value-bytes'
+    line="--$name ${BASH_REMATCH[7]}"
+  fi
+  shopt -u nocasematch
+}
+
 # note_file FILE: takes the words of a file of options, as OptionsFile does. A pipe is left for Java to read.
 note_file() {
   local LC_ALL=C line word pattern=$'^[ \t]*("([^"\\]|\\\\.)*"|\'[^\']*\'|[^ \t"\'#]+)(.*)'
@@ -67,6 +80,7 @@ note_file() {
   text=${text//$'\357\273\277'/}
   text=${text//$'\302\240'/ }
   while IFS= read -r line; do
+    as_option
     while [[ $line =~ $pattern ]]; do
       word=${BASH_REMATCH[1]}
       line=${BASH_REMATCH[3]}

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -60,9 +61,14 @@ public final class Dotkv implements Runnable {
             String first = typed.isEmpty() ? "" : typed.getFirst();
             // Keys and values may begin with @; a node has options only, and takes them from files.
             boolean isNode = first.equals("node");
-            return commandLine(console, neededFor(typed))
-                    .setExpandAtFiles(isNode)
-                    .execute((isNode ? OptionsFile.expand(typed) : typed).toArray(String[]::new));
+            CommandLine dotkv = commandLine(console, neededFor(typed)).setExpandAtFiles(isNode);
+            List<String> all = isNode
+                    ? OptionsFile.expand(
+                            typed,
+                            Objects.requireNonNull(dotkv.getSubcommands().get("node"))
+                                    .getCommandSpec())
+                    : typed;
+            return dotkv.execute(all.toArray(String[]::new));
         } catch (Arguments.NotText | UsageException refused) {
             return commands(console).refuse(String.valueOf(refused.getMessage()), arguments);
         }

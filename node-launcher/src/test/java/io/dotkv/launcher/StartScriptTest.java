@@ -3,6 +3,7 @@ package io.dotkv.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.Ports;
+import io.dotkv.launcher.node.NodeCommand;
 import io.dotkv.launcher.node.OptionsFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Which options the start script gives to Java. Mostly that is a script, which prints them. */
 @Tag("integration")
@@ -143,6 +145,9 @@ class StartScriptTest {
                 "--zone '#1 --memory-mib 2000' --memory-mib \"600\"\n",
                 "--memory-mib=\"600\" \\\n  --zone *\n",
                 "--memory-mib\u00A0600\n",
+                "--memory-mib 2000\n--sloppy\nMemory_MiB = '600' # memory-mib = 2000\n",
+                "export DOTKV_MEMORY_MIB=600\r\nzone: east\r\n",
+                "  memory-mib: 600\n--zone\nengine=7d",
                 "--memory-mib 2000\n@INNER\n"
             })
     void theScriptAndTheNodeReadTheSameMemoryFromAFileOfOptions(String text) throws Exception {
@@ -150,7 +155,8 @@ class StartScriptTest {
         Path inner = Files.writeString(folder.resolve("inner"), "--memory-mib 600 @" + file);
         Files.writeString(file, text.replace("INNER", inner.toString()));
         assertThat(options("dotkv node @" + file)).contains("-Ddotkv.memoryMib=600", "-Xmx225m");
-        String words = String.join("=", OptionsFile.expand(List.of("@" + file)));
+        String words = String.join(
+                "=", OptionsFile.expand(List.of("@" + file), new CommandLine(new NodeCommand()).getCommandSpec()));
         assertThat(words.substring(words.lastIndexOf("--memory-mib"))).matches("--memory-mib=600(=--zone=.*)?");
         assertThat(words).startsWith("--");
     }

@@ -29,13 +29,17 @@ final class DataFolder {
      *     cannot be made
      */
     static void prepare(NodeSettings settings) throws IOException {
-        FolderFormat.check(settings.data());
-        DataFolder folder = new DataFolder(settings);
-        if (settings.runs(Service.STORAGE)) {
-            folder.checkEngine();
-        }
-        folder.makePrivate();
+        check(settings);
+        new DataFolder(settings).makePrivate();
         FolderFormat.raise(settings);
+    }
+
+    /** Only reads. */
+    static void check(NodeSettings settings) throws IOException {
+        FolderFormat.check(settings.data());
+        if (settings.runs(Service.STORAGE)) {
+            new DataFolder(settings).checkEngine();
+        }
     }
 
     private void checkEngine() throws IOException {

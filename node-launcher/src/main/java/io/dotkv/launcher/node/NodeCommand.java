@@ -29,7 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code dotkv node}: runs layers of one node until it is told to stop. */
 @Command(
@@ -191,8 +193,21 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(names = "--parent-pid", paramLabel = "PID", description = "Stop when this process ends.")
     private @Nullable Long parentPid;
 
+    @Option(
+            names = "--check",
+            description = "Validate the options, the files that they name and the data folder, and end: with 0 if "
+                    + "they are valid, else with 2. Changes nothing, and works beside the running node.")
+    private boolean isCheck;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (isCheck) {
+            command.commandLine().getOut().println(NodeCheck.report(settings()));
+            return 0;
+        }
         NameCache.shorten();
         NodeSettings settings = settings();
         Optional<PodName> pod = kubernetes.pod(settings);

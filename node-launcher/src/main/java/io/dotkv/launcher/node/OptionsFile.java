@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.launcher.node.OptionsLine.Word;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StreamTokenizer;
@@ -11,12 +12,16 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Replaces each argument {@code @FILE} by the words of that file. Blanks and line breaks separate words, quotes keep
- * them together, and {@code #} begins a comment. The start script finds the memory of the node by the same rules.
+ * them together, and {@code #} begins a comment. A line may also be a {@linkplain OptionsLine setting}. The start
+ * script finds the memory of the node by the same rules.
  */
 public final class OptionsFile {
     private static final int MAX_BYTES = 1 << 20;
@@ -24,17 +29,21 @@ public final class OptionsFile {
     private final Set<Path> visited = new HashSet<>();
     private final List<String> arguments = new ArrayList<>();
 
-    private OptionsFile() {}
+    private final CommandSpec node;
+
+    private OptionsFile(CommandSpec node) {
+        this.node = node;
+    }
 
     /** An {@code @FILE} that names no readable file stays, for the parser of the command line to refuse. */
-    public static List<String> expand(List<String> arguments) {
-        OptionsFile expanded = new OptionsFile();
+    public static List<String> expand(List<String> arguments, CommandSpec node) {
+        OptionsFile expanded = new OptionsFile(node);
         arguments.forEach(expanded::add);
         return expanded.arguments;
     }
 
     private void add(String argument) {
-        if (!argument.startsWith("@") || argument.startsWith("@@") || argument.length() == 1) {
+        if (!OptionsLine.isFile(argument)) {
             arguments.add(argument);
             return;
         }
@@ -43,15 +52,66 @@ public final class OptionsFile {
             if (!Files.isReadable(file)) {
                 arguments.add(argument);
             } else if (visited.add(file.toAbsolutePath())) {
-                words(file).forEach(this::add);
+                lines(file).forEach(this::add);
             }
         } catch (IOException | InvalidPathException e) {
             throw new UsageException("the file of options " + argument + " cannot be read: " + e.getMessage());
         }
     }
 
-    private static List<String> words(Path file) throws IOException {
-        StreamTokenizer tokens = new StreamTokenizer(new StringReader(text(file)));
+    private void add(OptionsLine line) {
+        if (!line.isCommandLine(last())) {
+            arguments.add(line.asSetting());
+            return;
+        }
+        for (Word word : line.words()) {
+            add(
+                    word.isQuoted() && OptionsLine.isUnfinished(last())
+                            ? arguments.removeLast() + word.text()
+                            : word.text());
+        }
+    }
+
+    private String last() {
+        return arguments.isEmpty() ? "" : arguments.getLast();
+    }
+
+    private List<OptionsLine> lines(Path file) throws IOException {
+        StreamTokenizer tokens = tokens(text(file));
+        Map<Integer, List<Word>> lines = new LinkedHashMap<>();
+        List<Word> words = new ArrayList<>();
+        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+            Word word = new Word(tokens.sval, tokens.ttype != StreamTokenizer.TT_WORD);
+            UsageException.refuse(word.text().contains("\uFFFD"), place(tokens.lineno(), file) + " is not UTF-8");
+            if (word.equals(new Word("\\", false))) {
+                continue;
+            }
+            if (!words.isEmpty() && continuesList(words.getLast(), word)) {
+                words.add(new Word(words.removeLast().text() + word.text(), false));
+            } else {
+                words = lines.computeIfAbsent(tokens.lineno(), _ -> new ArrayList<>());
+                words.add(word);
+            }
+        }
+        return lines.entrySet().stream()
+                .map(line -> new OptionsLine(place(line.getKey(), file), line.getValue(), node))
+                .toList();
+    }
+
+    /** As in {@code a:1, b:1}. */
+    private boolean continuesList(Word last, Word next) {
+        return !last.isQuoted()
+                && last.text().endsWith(",")
+                && !next.text().matches("[-@].*")
+                && !OptionsLine.namesOption(next.text(), node);
+    }
+
+    private static String place(int line, Path file) {
+        return "line " + line + " of " + file;
+    }
+
+    private static StreamTokenizer tokens(String text) {
+        StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
         tokens.resetSyntax();
         tokens.wordChars(' ', 255);
         tokens.whitespaceChars(0, ' ');
@@ -59,18 +119,7 @@ public final class OptionsFile {
         tokens.quoteChar('"');
         tokens.quoteChar('\'');
         tokens.commentChar('#');
-        List<String> words = new ArrayList<>();
-        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
-            boolean isQuoted = tokens.ttype != StreamTokenizer.TT_WORD;
-            UsageException.refuse(
-                    tokens.sval.contains("\uFFFD"), "line " + tokens.lineno() + " of " + file + " is not UTF-8");
-            if (isQuoted && !words.isEmpty() && words.getLast().matches("--[^=]+=")) {
-                words.add(words.removeLast() + tokens.sval);
-            } else if (isQuoted || !tokens.sval.equals("\\")) {
-                words.add(tokens.sval);
-            }
-        }
-        return words;
+        return tokens;
     }
 
     private static String text(Path file) throws IOException {

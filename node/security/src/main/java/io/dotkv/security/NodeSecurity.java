@@ -66,8 +66,8 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         NodeSecurity security = new NodeSecurity(settings);
         if (settings.certs().isPresent()) {
             security.protect(settings.certs().get(), data, userBytes);
-        } else if (!settings.isInsecure() && Files.exists(markIn(data))) {
-            throw new IOException("security is enabled in its cluster, so it needs --certs");
+        } else {
+            check(settings, data);
         }
         if (security.protection() == Protection.INSECURE) {
             LOG.warn(
@@ -80,13 +80,35 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         return security;
     }
 
+    /** Refuses the files that {@link #open} would refuse, and writes none. */
+    public static void check(SecuritySettings settings, Path data) throws IOException {
+        if (settings.certs().isEmpty()) {
+            if (!settings.isInsecure() && Files.exists(markIn(data))) {
+                throw new IOException("security is enabled in its cluster, so it needs --certs");
+            }
+            return;
+        }
+        NodeCertificates own =
+                new NodeCertificates(settings.certs().get(), revocationsIn(data, new PolicyRegister())::refuses);
+        if (settings.jwt().isPresent()) {
+            var _ = verifier(settings.jwt().get(), own.name().cluster());
+        }
+        if (settings.authority().isPresent()) {
+            var _ = new CertificateAuthority(settings.authority().get());
+        }
+    }
+
+    private static Revocations revocationsIn(Path data, PolicyRegister register) throws IOException {
+        return new Revocations(data.resolve("revoked-certificates"), register);
+    }
+
     /** Keeps a restarted node closed until it has learned the policy. */
     private static Path markIn(Path data) {
         return data.resolve("security-enabled");
     }
 
     private void protect(Path folder, Path data, long userBytes) throws IOException {
-        Revocations revoked = new Revocations(data.resolve("revoked-certificates"), register);
+        Revocations revoked = revocationsIn(data, register);
         NodeCertificates own = new NodeCertificates(folder, revoked::refuses);
         String cluster = own.name().cluster();
         Optional<JwtVerifier> jwt = settings.jwt().isEmpty()

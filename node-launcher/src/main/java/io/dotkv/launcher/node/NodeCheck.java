@@ -1,0 +1,75 @@
+package io.dotkv.launcher.node;
+
+import static io.dotkv.cli.api.UsageException.refuse;
+
+import io.dotkv.cli.api.FileErrors;
+import io.dotkv.cli.api.UsageException;
+import io.dotkv.net.HostPort;
+import io.dotkv.security.NodeSecurity;
+import io.dotkv.server.connection.FileLimits;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.identity.FileIdentityStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * {@code dotkv node --check}: finds what would fail the start of a node whose options are valid. It only reads, takes
+ * no lock and opens no port, so it works beside the running node.
+ */
+final class NodeCheck {
+    private NodeCheck() {}
+
+    /** What the node would do, for the operator; or a usage error. */
+    static String report(NodeSettings settings) {
+        checkAddresses(settings);
+        refuse(
+                FileLimits.ofProcess().total() < FileLimits.LEAST,
+                "a node needs to open " + FileLimits.LEAST + " files. Raise ulimit -n");
+        checkFolder("--data", settings.data());
+        settings.security().auditFolder().ifPresent(folder -> checkFolder("--audit-log", folder));
+        try {
+            DataFolder.check(settings);
+            if (settings.runs(Service.STORAGE)) {
+                var _ = new FileIdentityStore(NodeSettings.identityIn(settings.data()), false).load();
+            }
+            NodeSecurity.check(settings.security(), settings.data());
+        } catch (IOException | EngineException e) {
+            throw new UsageException(
+                    "node " + settings.name() + " cannot start: " + e.getMessage() + FileErrors.behind(e));
+        }
+        return "The options are valid. Node " + settings.name() + " would listen on " + settings.listen()
+                + ", store in " + settings.data().toAbsolutePath() + ", and use " + settings.memory() + ".";
+    }
+
+    private static void checkAddresses(NodeSettings settings) {
+        HostPort listen = settings.listen();
+        checkHost("--listen", listen);
+        settings.metrics().listen().ifPresent(metrics -> {
+            checkHost("--metrics", metrics);
+            refuse(
+                    listen.port() != 0
+                            && metrics.port() == listen.port()
+                            && (metrics.isWildcard()
+                                    || listen.isWildcard()
+                                    || metrics.socketAddress().equals(listen.socketAddress())),
+                    "--metrics and --listen have the same port");
+        });
+    }
+
+    private static void checkHost(String option, HostPort address) {
+        refuse(
+                address.socketAddress().isUnresolved(),
+                option + ": the host name " + address.host() + " cannot be resolved");
+    }
+
+    /** A node makes the folders that are missing. */
+    private static void checkFolder(String option, Path folder) {
+        Path existing = folder.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        refuse(!Files.isDirectory(existing), option + ": " + existing + " is not a folder");
+        refuse(!Files.isWritable(existing), option + ": this user may not write in " + existing);
+    }
+}
