@@ -1,21 +1,8 @@
 package io.dotkv.bench;
 
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ListenableFuture;
-import com.google.common.util.concurrent.MoreExecutors;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.proto.replication.v1.GetManyRequest;
-import io.dotkv.proto.replication.v1.GetResponse;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.PutManyRequest;
-import io.dotkv.proto.replication.v1.PutResult;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceFutureStub;
-import io.grpc.Channel;
-import io.grpc.Status;
+import io.dotkv.client.call.DotKvException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -50,20 +37,16 @@ final class BatchBench {
 
     private final BenchSettings settings;
     private final int size;
-    private final List<Channel> channels;
+    private final List<Target> targets;
     private final Operations operations;
     private final BooleanSupplier isCutShort;
     private final Map<Mode, BenchResult> results = new EnumMap<>(Mode.class);
 
     BatchBench(
-            BenchSettings settings,
-            int size,
-            List<Channel> channels,
-            Operations operations,
-            BooleanSupplier isCutShort) {
+            BenchSettings settings, int size, List<Target> targets, Operations operations, BooleanSupplier isCutShort) {
         this.settings = settings;
         this.size = size;
-        this.channels = channels;
+        this.targets = targets;
         this.operations = operations;
         this.isCutShort = isCutShort;
     }
@@ -85,17 +68,20 @@ final class BatchBench {
         for (long done = 0;
                 done < groups && System.nanoTime() - start < time.toNanos() && !isCutShort.getAsBoolean();
                 done++) {
-            List<PipelineRequest.Builder> group =
+            List<Operation> group =
                     Stream.generate(operations::next).limit(size).toList();
             long sent = System.nanoTime();
             try {
-                if (send(mode, channels.get(Math.floorMod(done, channels.size())), group)) {
+                if (send(mode, targets.get(Math.floorMod(done, targets.size())), group)) {
                     meter.succeeded(isRead(), System.nanoTime() - sent);
                 } else {
                     meter.failed("KEY_FAILED");
                 }
             } catch (ExecutionException failed) {
-                meter.failed(Status.fromThrowable(failed).getCode().name());
+                meter.failed(
+                        failed.getCause() instanceof DotKvException failure
+                                ? failure.code().name()
+                                : "UNKNOWN");
             }
         }
         long nanos = Math.max(1, System.nanoTime() - start);
@@ -103,56 +89,25 @@ final class BatchBench {
                 meter.reads(), meter.writes(), meter.errors(), nanos, OptionalDouble.empty(), OptionalDouble.empty());
     }
 
-    private boolean send(Mode mode, Channel channel, List<PipelineRequest.Builder> group)
+    private static boolean send(Mode mode, Target target, List<Operation> group)
             throws ExecutionException, InterruptedException {
         if (mode == Mode.BATCH) {
-            return batch(channel, group);
+            return target.sendBatch(group).toCompletableFuture().get();
         }
-        List<ListenableFuture<Boolean>> calls = new ArrayList<>();
-        for (PipelineRequest.Builder operation : group) {
-            calls.add(single(channel, operation));
+        List<CompletableFuture<Boolean>> calls = new ArrayList<>();
+        for (Operation operation : group) {
+            calls.add(target.send(operation).toCompletableFuture());
             if (mode == Mode.SEQUENTIAL) {
                 var _ = calls.getLast().get();
             }
         }
         // Also after a failure, the next group waits for all calls.
-        var _ = Futures.successfulAsList(calls).get();
-        return !Futures.allAsList(calls).get().contains(false);
-    }
-
-    private boolean batch(Channel channel, List<PipelineRequest.Builder> group)
-            throws ExecutionException, InterruptedException {
-        if (isRead()) {
-            GetManyRequest.Builder gets = GetManyRequest.newBuilder().setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
-            group.forEach(operation -> gets.addGets(operation.getGet()));
-            return stub(channel).getMany(gets.build()).get().getResultsList().stream()
-                    .allMatch(result -> isFound(result.getGet()));
-        }
-        PutManyRequest.Builder puts = PutManyRequest.newBuilder();
-        group.forEach(operation -> puts.addPuts(operation.getPut()));
-        return stub(channel).putMany(puts.build()).get().getResultsList().stream()
-                .allMatch(PutResult::hasPut);
-    }
-
-    private ListenableFuture<Boolean> single(Channel channel, PipelineRequest.Builder operation) {
-        if (isRead()) {
-            return Futures.transform(
-                    stub(channel).get(operation.getGet()), BatchBench::isFound, MoreExecutors.directExecutor());
-        }
-        return Futures.transform(stub(channel).put(operation.getPut()), done -> true, MoreExecutors.directExecutor());
-    }
-
-    private ReplicationServiceFutureStub stub(Channel channel) {
-        return ReplicationServiceGrpc.newFutureStub(channel)
-                .withDeadlineAfter(settings.timeout().toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).get();
+        return calls.stream().allMatch(CompletableFuture::join);
     }
 
     private boolean isRead() {
         return settings.workload() == Workload.GET;
-    }
-
-    private static boolean isFound(GetResponse response) {
-        return response.getPresence() == Presence.FOUND;
     }
 
     void print(BenchReport.Form form, PrintStream out) {

@@ -1,12 +1,9 @@
 package io.dotkv.bench;
 
+import io.dotkv.cli.api.Connection;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Route;
-import io.dotkv.client.internal.StrictRoute;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.grpc.Channel;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
@@ -24,29 +21,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a load: writes the keys first where reads need them, warms up, measures, deletes the keys.
  *
- * <p>Threading: one thread runs it; any may cut it short. The keys that were put are noted on the event loop, and read
+ * <p>Threading: one thread runs it; any may cut it short. The keys that were put are noted inside the loop, and read
  * when nothing is in flight.
  */
 final class Bench implements AutoCloseable {
     private static final Duration ALL_KEYS_AT_MOST = Duration.ofMinutes(30);
 
     private final BenchSettings settings;
-    private final Channels channels;
-    private final List<Route> routes;
+    private final List<Endpoint> endpoints;
+    private final Credentials credentials;
+    private final DotKv db;
+    private final List<Target> targets;
     private final BitSet written = new BitSet();
+    private @Nullable DotKv single;
     private @Nullable ClosedLoop running;
     private @Nullable Bench follower;
     private boolean isCutShort;
 
     /** A load on these nodes, which get the operations in turn. */
-    Bench(BenchSettings settings, List<Endpoint> endpoints, ChannelSecurity credentials) {
-        this.channels = new Channels(credentials);
+    Bench(BenchSettings settings, List<Endpoint> endpoints, Credentials credentials) {
         this.settings = settings;
-        this.routes = endpoints.stream()
-                .map(endpoint -> settings.workload() == Workload.STRICT
-                        ? new StrictRoute(endpoint, channels)
-                        : settings.path().to(endpoint, channels))
-                .toList();
+        this.endpoints = endpoints;
+        this.credentials = credentials;
+        this.db = open(settings.path());
+        this.targets = targets(db);
+    }
+
+    /** The load bounds what is in flight itself. */
+    private DotKv open(BenchSettings.Path path) {
+        return Connection.open(Connection.to(endpoints, settings.timeout(), credentials)
+                .pipelining(path == BenchSettings.Path.STREAM)
+                .maxInFlight(Integer.MAX_VALUE)
+                .maxPendingBytes(Long.MAX_VALUE));
     }
 
     /** Puts every key once; answers the reasons of what failed. */
@@ -62,17 +68,24 @@ final class Bench implements AutoCloseable {
     }
 
     /** A comparison of batches with single calls. {@link #removeKeys} also deletes its keys. */
-    BatchBench batches(int size, List<Endpoint> endpoints, long seed) {
-        List<Channel> targets = endpoints.stream().<Channel>map(channels::to).toList();
-        return new BatchBench(settings, size, targets, new Operations(settings, seed, written), this::isCutShort);
+    BatchBench batches(int size, long seed) {
+        Operations operations = new Operations(settings, seed, written);
+        single = open(BenchSettings.Path.UNARY);
+        return new BatchBench(settings, size, targets(single), operations, this::isCutShort);
+    }
+
+    private List<Target> targets(DotKv client) {
+        return endpoints.stream()
+                .map(endpoint -> new Target(client.at(endpoint), settings))
+                .toList();
     }
 
     int keysPut() {
         return written.cardinality();
     }
 
-    private Map<String, Long> runAll(Stream<PipelineRequest.Builder> operations) throws InterruptedException {
-        Iterator<PipelineRequest.Builder> each = operations.iterator();
+    private Map<String, Long> runAll(Stream<Operation> operations) throws InterruptedException {
+        Iterator<Operation> each = operations.iterator();
         ClosedLoop loop = loop(() -> each.hasNext() ? each.next() : null);
         Meter meter = new Meter();
         loop.measure(meter, () -> {});
@@ -150,8 +163,8 @@ final class Bench implements AutoCloseable {
         return isCutShort;
     }
 
-    private synchronized ClosedLoop loop(Supplier<PipelineRequest.@Nullable Builder> operations) {
-        ClosedLoop loop = new ClosedLoop(routes, channels.loop(), settings.inFlight(), settings.timeout(), operations);
+    private synchronized ClosedLoop loop(Supplier<@Nullable Operation> operations) {
+        ClosedLoop loop = new ClosedLoop(targets, settings.inFlight(), operations);
         running = loop;
         if (isCutShort) {
             loop.cutShort();
@@ -167,12 +180,14 @@ final class Bench implements AutoCloseable {
 
     @Override
     public void close() {
-        routes.forEach(Route::close);
-        channels.close();
+        db.close();
+        if (single != null) {
+            single.close();
+        }
     }
 
     /** Operations without end until the measurement begins, and so many from then on. */
-    private static final class Countdown implements Supplier<PipelineRequest.@Nullable Builder> {
+    private static final class Countdown implements Supplier<@Nullable Operation> {
         private final Operations operations;
         private final AtomicLong left = new AtomicLong(Long.MAX_VALUE);
 
@@ -185,7 +200,7 @@ final class Bench implements AutoCloseable {
         }
 
         @Override
-        public PipelineRequest.@Nullable Builder get() {
+        public @Nullable Operation get() {
             return left.getAndDecrement() > 0 ? operations.next() : null;
         }
     }

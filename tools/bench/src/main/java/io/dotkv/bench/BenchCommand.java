@@ -8,8 +8,7 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.api.process.Program;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Route;
+import io.dotkv.client.call.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +99,7 @@ public final class BenchCommand extends ConsoleCommand {
             paramLabel = "PATH",
             description = "How requests are sent, over one stream per endpoint or as single calls: "
                     + "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private Route.Path path = Route.Path.STREAM;
+    private BenchSettings.Path path = BenchSettings.Path.STREAM;
 
     @Mixin
     private LevelOption level = new LevelOption();
@@ -167,7 +166,7 @@ public final class BenchCommand extends ConsoleCommand {
         }
         CountDownLatch shown = new CountDownLatch(1);
         try (Bench bench = new Bench(
-                        settings(), endpoint.all(), endpoint.credentials().read());
+                        settings(), endpoint.all(), endpoint.credentials().get());
                 Interruption interruption = Interruption.showing(() -> interrupt(bench, shown))) {
             int exitCode = run(bench, program);
             return interruption.begun() ? ExitCode.INTERRUPTED : exitCode;
@@ -182,7 +181,7 @@ public final class BenchCommand extends ConsoleCommand {
             return ExitCode.UNAVAILABLE;
         }
         if (batch != null) {
-            BatchBench batches = bench.batches(batch, endpoint.all(), SEED);
+            BatchBench batches = bench.batches(batch, SEED);
             console.say("measuring three modes, each for " + seconds + " s after " + warmUp + " s of warming up.");
             boolean succeeded = batches.run();
             batches.print(output, console.out());
@@ -248,8 +247,8 @@ public final class BenchCommand extends ConsoleCommand {
                 Duration.ofSeconds(warmUp),
                 Duration.ofSeconds(seconds),
                 operations,
-                workload == Workload.STRICT ? Route.Path.UNARY : path,
-                level.message(),
+                workload == Workload.STRICT ? BenchSettings.Path.UNARY : path,
+                level.level(),
                 timeout);
     }
 
@@ -265,7 +264,7 @@ public final class BenchCommand extends ConsoleCommand {
     private BenchResult runFloor(Program program, Bench real) throws IOException, InterruptedException {
         console.say("the same load on the floor nodes.");
         try (FloorCluster cluster = FloorCluster.start(program, valueBytes);
-                Bench bench = new Bench(settings(), cluster.endpoints(), ChannelSecurity.NONE)) {
+                Bench bench = new Bench(settings(), cluster.endpoints(), Credentials.NONE)) {
             real.cutShortWith(bench);
             return bench.run(SEED, cluster.pids(), progress());
         }

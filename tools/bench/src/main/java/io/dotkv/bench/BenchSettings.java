@@ -1,8 +1,8 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.internal.Route;
-import io.dotkv.proto.replication.v1.Consistency;
+import io.dotkv.client.call.Consistency;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The settings of a benchmark.
@@ -28,6 +28,19 @@ record BenchSettings(
         Duration warmUp,
         Duration duration,
         long operations,
-        Route.Path path,
+        Path path,
         Consistency consistency,
-        Duration timeout) {}
+        Duration timeout) {
+    /** How operations travel. */
+    enum Path {
+        /** Over one pipeline to each node. */
+        STREAM,
+        /** Each as a call of its own. */
+        UNARY;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

@@ -1,75 +1,63 @@
 package io.dotkv.bench;
 
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.LoadSpread;
-import io.dotkv.client.internal.RetryDecision;
-import io.dotkv.client.internal.Route;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.PipelineResponse;
-import io.dotkv.proto.replication.v1.Presence;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.NotAppliedException;
+import io.dotkv.client.call.RefusedException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a fixed number of operations in flight. When one ends, the next begins at once, on the same route while that
+ * Keeps a fixed number of operations in flight. When one ends, the next begins at once, at the same node while that
  * works. A slow answer therefore holds back what would have come after it; the latencies are those of a system that is
  * always as busy as it can be, not those of arrivals at a fixed rate.
  *
- * <p>Threading: everything but {@link #start} and {@link #stop} happens on the event loop.
+ * <p>Threading: any thread. The loop's monitor guards the operations and the meter.
  */
 final class ClosedLoop {
-    private static final long PAUSE_AFTER_FAILURE_MILLIS = 10;
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
-    private final LoadSpread routes;
-    private final int endpoints;
-    private final ScheduledExecutorService loop;
-    private final Supplier<PipelineRequest.@Nullable Builder> operations;
-    private final Duration timeout;
+    /** So long a node that has failed is passed over. */
+    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final List<Target> targets;
+    private final long[] restsUntilNanos;
+    private final Supplier<@Nullable Operation> operations;
     private final CountDownLatch ended;
     private final CountDownLatch over = new CountDownLatch(1);
-    private volatile @Nullable Meter meter;
+    private @Nullable Meter meter;
     private volatile boolean stopping;
 
     /** A loop over operations until it is stopped or there are no more. */
-    ClosedLoop(
-            List<Route> routes,
-            ScheduledExecutorService loop,
-            int inFlight,
-            Duration timeout,
-            Supplier<PipelineRequest.@Nullable Builder> operations) {
-        this.routes = new LoadSpread(routes, System.nanoTime());
-        this.endpoints = routes.size();
-        this.loop = loop;
+    ClosedLoop(List<Target> targets, int inFlight, Supplier<@Nullable Operation> operations) {
+        this.targets = targets;
+        this.restsUntilNanos = new long[targets.size()];
+        Arrays.fill(restsUntilNanos, System.nanoTime());
         this.operations = operations;
-        this.timeout = timeout;
         this.ended = new CountDownLatch(inFlight);
     }
 
     /** Begins, without measuring. */
-    void start() {
+    synchronized void start() {
         int inFlight = (int) ended.getCount();
-        loop.execute(() -> {
-            for (int slot = 0; slot < inFlight; slot++) {
-                new Slot(slot).next();
-            }
-        });
+        for (int slot = 0; slot < inFlight; slot++) {
+            new Slot(slot).next();
+        }
     }
 
-    /** From now on counts into this meter, or into none when it is null; the task runs on the loop at that moment. */
-    void measure(@Nullable Meter into, Runnable then) throws InterruptedException {
-        CountDownLatch done = new CountDownLatch(1);
-        loop.execute(() -> {
-            meter = into;
-            then.run();
-            done.countDown();
-        });
-        done.await();
+    /** From now on counts into this meter, or into none when it is null. No operation ends while the task runs. */
+    synchronized void measure(@Nullable Meter into, Runnable then) {
+        meter = into;
+        then.run();
     }
 
     /** Waits until there are no more operations; false when the time is over first, or the loop is cut short. */
@@ -89,39 +77,57 @@ final class ClosedLoop {
         ended.await();
     }
 
-    /** One operation after the other, on the same route while that one works. */
-    private final class Slot implements Route.Ended {
+    /** The first node from this one on that does not rest, or this one when all do. */
+    private int targetFrom(int number) {
+        long now = System.nanoTime();
+        for (int step = 0; step < targets.size(); step++) {
+            int index = (number + step) % targets.size();
+            if (now - restsUntilNanos[index] >= 0) {
+                return index;
+            }
+        }
+        return number % targets.size();
+    }
+
+    /** One operation after the other. */
+    private final class Slot {
         private final int number;
-        private PipelineRequest.Builder operation = PipelineRequest.newBuilder();
         private @Nullable Meter measuredBy;
         private long startedNanos;
         private int attempts;
-        private int route;
 
         Slot(int number) {
             this.number = number;
         }
 
         void next() {
-            PipelineRequest.Builder next = stopping ? null : operations.get();
-            if (next == null) {
-                ended.countDown();
-                if (ended.getCount() == 0) {
-                    over.countDown();
+            synchronized (ClosedLoop.this) {
+                Operation operation = stopping ? null : operations.get();
+                if (operation == null) {
+                    ended.countDown();
+                    if (ended.getCount() == 0) {
+                        over.countDown();
+                    }
+                    return;
                 }
-                return;
+                measuredBy = meter;
+                startedNanos = System.nanoTime();
+                attempts = 0;
+                attempt(operation);
             }
-            operation = next;
-            measuredBy = meter;
-            startedNanos = System.nanoTime();
-            attempts = 0;
-            attempt();
         }
 
-        private void attempt() {
-            route = routes.choose(number, attempts, System.nanoTime());
-            attempts++;
-            routes.route(route).send(operation, timeout, this);
+        private void attempt(Operation operation) {
+            int target = targetFrom(number + attempts++);
+            var _ = targets.get(target).send(operation).whenComplete((isFound, thrown) -> {
+                synchronized (ClosedLoop.this) {
+                    if (thrown == null) {
+                        answered(operation, isFound);
+                    } else {
+                        failed(operation, target, Objects.requireNonNullElse(thrown.getCause(), thrown));
+                    }
+                }
+            });
         }
 
         /** Where the operation is counted: not when the measurement began or ended meanwhile. */
@@ -129,32 +135,33 @@ final class ClosedLoop {
             return Optional.ofNullable(measuredBy).filter(begunIn -> begunIn == meter);
         }
 
-        @Override
-        public void answered(PipelineResponse response) {
+        private void answered(Operation operation, boolean isFound) {
             meter().ifPresent(counting -> {
-                if (response.hasGet() && response.getGet().getPresence() != Presence.FOUND) {
-                    counting.failed("NOT_FOUND");
+                if (isFound) {
+                    counting.succeeded(operation.isRead(), System.nanoTime() - startedNanos);
                 } else {
-                    counting.succeeded(operation.hasGet(), System.nanoTime() - startedNanos);
+                    counting.failed("NOT_FOUND");
                 }
             });
             next();
         }
 
-        /**
-         * What surely was not done is tried once at each endpoint, as one operation; its latency has all of the tries.
-         */
-        @Override
-        public void failed(CallFailed failure) {
-            if (failure.verdict() == RetryDecision.NOT_APPLIED) {
-                routes.rest(route, System.nanoTime());
-                if (attempts < endpoints) {
-                    attempt();
+        /** What surely was not done is tried once at each node, as one operation; its latency has all of the tries. */
+        private void failed(Operation operation, int target, Throwable thrown) {
+            if (thrown instanceof NotAppliedException failure
+                    && !(failure instanceof RefusedException)
+                    && !failure.isInternal()) {
+                restsUntilNanos[target] = System.nanoTime() + REST_NANOS;
+                if (attempts < targets.size()) {
+                    attempt(operation);
                     return;
                 }
             }
-            meter().ifPresent(counting -> counting.failed(failure.reason()));
-            var _ = loop.schedule(this::next, PAUSE_AFTER_FAILURE_MILLIS, TimeUnit.MILLISECONDS);
+            meter().ifPresent(counting -> counting.failed(
+                    thrown instanceof DotKvException failure
+                            ? failure.reason()
+                            : thrown.getClass().getSimpleName()));
+            AFTER_A_PAUSE.execute(this::next);
         }
     }
 }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/** Records the results of operations while it is switched on. Touched from the event loop only. */
+/** Records the results of operations while it is switched on. Not thread-safe. */
 final class Meter {
     private static final long HIGHEST_NANOS = 120_000_000_000L;
     private static final int DIGITS = 3;

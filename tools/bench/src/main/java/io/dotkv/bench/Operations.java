@@ -1,27 +1,22 @@
 package io.dotkv.bench;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.dotkv.proto.replication.v1.DeleteRequest;
-import io.dotkv.proto.replication.v1.Form;
-import io.dotkv.proto.replication.v1.GetRequest;
-import io.dotkv.proto.replication.v1.PipelineRequest;
-import io.dotkv.proto.replication.v1.PutRequest;
+import io.dotkv.client.data.Bytes;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.SplittableRandom;
-import java.util.UUID;
 
 /**
  * Creates the operations of a benchmark. Values are slices of random bytes, so that nothing on the way can compress
- * them; keys look like {@code bench:00001234}. Not thread-safe.
+ * them; keys look like {@code bench:0000001234}. Not thread-safe.
  */
 final class Operations {
     private static final int POOL_BYTES = 1 << 20;
+    private static final String ZEROS = "bench:0000000000";
 
     private final BenchSettings settings;
     private final KeyChooser chooser;
     private final SplittableRandom random;
-    private final ByteString pool;
+    private final byte[] pool;
     private final BitSet written;
 
     /** @param written takes the numbers of the keys of all puts */
@@ -30,50 +25,31 @@ final class Operations {
         this.settings = settings;
         this.chooser = settings.spread().among(settings.keyCount());
         this.random = new SplittableRandom(seed);
-        byte[] bytes = new byte[POOL_BYTES + settings.valueBytes()];
-        random.nextBytes(bytes);
-        this.pool = UnsafeByteOperations.unsafeWrap(bytes);
+        this.pool = new byte[POOL_BYTES + settings.valueBytes()];
+        random.nextBytes(pool);
     }
 
-    PipelineRequest.Builder next() {
+    Operation next() {
         int key = chooser.next(random);
-        return random.nextInt(100) < settings.workload().readPercent() ? get(key) : put(key);
+        return random.nextInt(100) < settings.workload().readPercent()
+                ? new Operation(Operation.Kind.GET, key(key), Bytes.EMPTY)
+                : put(key);
     }
 
     /** A blind put of the key with this number. */
-    PipelineRequest.Builder put(int key) {
-        int offset = random.nextInt(POOL_BYTES);
+    Operation put(int key) {
         written.set(key);
-        String id = settings.workload() == Workload.STRICT ? UUID.randomUUID().toString() : "";
-        return PipelineRequest.newBuilder()
-                .setPut(PutRequest.newBuilder()
-                        .setRequestId(id)
-                        .setRawKey(key(key))
-                        .setRawValue(pool.substring(offset, offset + settings.valueBytes()))
-                        .setConsistency(settings.consistency()));
+        ByteBuffer value = ByteBuffer.wrap(pool, random.nextInt(POOL_BYTES), settings.valueBytes());
+        return new Operation(Operation.Kind.PUT, key(key), Bytes.copyOf(value));
     }
 
     /** A deletion of the key with this number. */
-    PipelineRequest.Builder delete(int key) {
-        return PipelineRequest.newBuilder()
-                .setDelete(DeleteRequest.newBuilder().setRawKey(key(key)).setConsistency(settings.consistency()));
+    Operation delete(int key) {
+        return new Operation(Operation.Kind.DELETE, key(key), Bytes.EMPTY);
     }
 
-    private PipelineRequest.Builder get(int key) {
-        return PipelineRequest.newBuilder()
-                .setGet(GetRequest.newBuilder()
-                        .setRawKey(key(key))
-                        .setForm(Form.RAW)
-                        .setConsistency(settings.consistency()));
-    }
-
-    static ByteString key(int number) {
-        byte[] key = {'b', 'e', 'n', 'c', 'h', ':', '0', '0', '0', '0', '0', '0', '0', '0', '0', '0'};
-        int rest = number;
-        for (int index = key.length - 1; rest > 0; index--) {
-            key[index] = (byte) ('0' + rest % 10);
-            rest /= 10;
-        }
-        return UnsafeByteOperations.unsafeWrap(key);
+    private static String key(int number) {
+        String digits = Integer.toString(number);
+        return ZEROS.substring(0, ZEROS.length() - digits.length()) + digits;
     }
 }

@@ -2,11 +2,10 @@ package io.dotkv.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Route;
 import io.dotkv.kernel.testkit.Ports;
-import io.dotkv.proto.replication.v1.Consistency;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,8 +26,8 @@ class FloorNodeTest {
         "STREAM,ALL,false",
         "STREAM,QUORUM,true"
     })
-    void theFloorServesEveryWorkload(Route.Path path, Consistency level, boolean isDurable, @TempDir Path folder)
-            throws Exception {
+    void theFloorServesEveryWorkload(
+            BenchSettings.Path path, Consistency level, boolean isDurable, @TempDir Path folder) throws Exception {
         List<Endpoint> endpoints = Stream.generate(() -> new Endpoint("127.0.0.1", Ports.free(1)))
                 .limit(3)
                 .toList();
@@ -55,7 +54,7 @@ class FloorNodeTest {
                     path,
                     level,
                     Duration.ofMinutes(1));
-            try (Bench bench = new Bench(settings, endpoints, ChannelSecurity.NONE)) {
+            try (Bench bench = new Bench(settings, endpoints, Credentials.NONE)) {
                 BenchResult result = bench.run(1, List.of(), Bench.Progress.UNTOLD);
                 assertThat(result.errors()).isEmpty();
                 assertThat(result.operations()).isGreaterThanOrEqualTo(1_990);

@@ -9,17 +9,9 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
@@ -57,6 +49,7 @@ public final class Channels implements AutoCloseable {
     private final Map<Endpoint, ManagedChannel> open = new ConcurrentHashMap<>();
     private final Set<ManagedChannel> retired = new HashSet<>();
     private final EventLoop loop;
+    private final Sockets sockets = Sockets.best();
     private final boolean pings;
     private final ChannelSecurity credentials;
     private final long warmUpNanos;
@@ -74,9 +67,7 @@ public final class Channels implements AutoCloseable {
         this.credentials = credentials;
         this.pings = pings;
         ThreadFactory thread = IoThread::new;
-        loop = new MultiThreadIoEventLoopGroup(
-                        1, thread, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory())
-                .next();
+        loop = new MultiThreadIoEventLoopGroup(1, thread, sockets.handlers()).next();
         warmUpNanos = TransportWarmUp.once(loop);
     }
 
@@ -136,7 +127,7 @@ public final class Channels implements AutoCloseable {
                 .applyTo(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .directExecutor()
                 .eventLoopGroup(loop)
-                .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+                .channelType(sockets.type())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .disableRetry()
@@ -159,14 +150,6 @@ public final class Channels implements AutoCloseable {
                 return next.newCall(method, options);
             }
         };
-    }
-
-    /** Makes a server run on the same thread, too. */
-    public NettyServerBuilder serve(NettyServerBuilder server) {
-        return server.directExecutor()
-                .bossEventLoopGroup(loop)
-                .workerEventLoopGroup(loop)
-                .channelType(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
     }
 
     /** A loop must not end before what runs on it. */
