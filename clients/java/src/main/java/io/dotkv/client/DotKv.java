@@ -5,9 +5,11 @@ import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.feeds.Feeds;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.ClientSettings;
 import io.dotkv.client.keys.Keys;
+import io.dotkv.client.locks.Locks;
 import io.dotkv.client.strict.Strict;
 import io.dotkv.client.types.Types;
 import java.io.UncheckedIOException;
@@ -91,6 +93,24 @@ public final class DotKv implements AutoCloseable {
         return new Strict<>(caller, values);
     }
 
+    /** Locks, elections and leases. */
+    public Locks locks() {
+        return new Locks(caller);
+    }
+
+    /** Change feeds, consumer groups and the history, with text as keys and values. */
+    public Feeds<String, String> feeds() {
+        return feeds(Codec.text());
+    }
+
+    public <V> Feeds<String, V> feeds(Codec<V> values) {
+        return feeds(Codec.text(), values);
+    }
+
+    public <K, V> Feeds<K, V> feeds(Codec<K> keys, Codec<V> values) {
+        return new Feeds<>(caller, keys, values);
+    }
+
     /** The same client with another timeout for each call. */
     public DotKv withTimeout(Duration timeout) {
         return new DotKv(caller.withTimeout(timeout), isBorrowed);
@@ -126,7 +146,10 @@ public final class DotKv implements AutoCloseable {
         return caller.endpoints();
     }
 
-    /** Fails the calls in flight, and closes the connections, also for all views of this client. */
+    /**
+     * Ends the watches, gives up the locks, fails the calls in flight, and closes the connections, also for all views
+     * of this client.
+     */
     @Override
     public void close() {
         if (!isBorrowed) {

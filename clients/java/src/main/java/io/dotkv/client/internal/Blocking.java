@@ -42,4 +42,11 @@ public final class Blocking {
             throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
         }
     }
+
+    /** Waits for a stage that never fails, also if the thread is interrupted. On the I/O thread it does not wait. */
+    public static void finish(CompletionStage<?> stage) {
+        if (!Channels.isIoThread()) {
+            stage.toCompletableFuture().join();
+        }
+    }
 }

@@ -225,10 +225,6 @@ public final class CallFailed extends Exception {
                 || (kind == Kind.READ && verdict == RetryDecision.INTERNAL);
     }
 
-    boolean isOfEndedLease() {
-        return reason().equals("LEASE_NOT_FOUND");
-    }
-
     boolean sent() {
         return sent;
     }

@@ -31,8 +31,6 @@ public enum RetryPolicy {
     WATCH_START,
     /** A watch that has begun. */
     WATCH,
-    /** The renewal of a lease. */
-    LEASE,
     /** One of many operations in flight. Its pauses are random, and as long as the node asks for. */
     LOAD;
 
@@ -57,7 +55,7 @@ public enum RetryPolicy {
             case BATCH_UNTIL_KNOWN -> BATCH.passesOver(failure) || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
             case TRANSFER -> failure.isNotOffered();
             case WATCH_START -> failure.verdict() != RetryDecision.REFUSED;
-            case WATCH, LEASE, LOAD -> false;
+            case WATCH, LOAD -> false;
         };
     }
 
@@ -71,7 +69,6 @@ public enum RetryPolicy {
             case WHILE_NOT_APPLIED -> failure.verdict() == RetryDecision.NOT_APPLIED;
             case BATCH_UNTIL_KNOWN -> passesOver(failure);
             case TRANSFER, WATCH -> !isRefused || failure.reason().equals("NO_CLUSTER");
-            case LEASE -> !failure.isOfEndedLease();
             // A key that is full stays so. Any other precondition is a cluster that has not formed yet.
             case LOAD ->
                 !isRefused
@@ -97,7 +94,6 @@ public enum RetryPolicy {
                     case BATCH_UNTIL_KNOWN -> 200;
                     case TRANSFER -> 250;
                     case WATCH -> 500;
-                    case LEASE -> 100;
                     case FAIL_OVER, LOAD ->
                         Math.max(
                                 failure.retryAfter().map(Duration::toMillis).orElse(0L),

@@ -15,6 +15,11 @@ public final class Stages {
         return cancelling(call, call.thenApply(result));
     }
 
+    /** For a call whose answer tells nothing. */
+    public static CompletableFuture<Void> done(CompletableFuture<?> call) {
+        return cancelling(call, call.thenRun(() -> {}));
+    }
+
     /** As {@code thenCompose}. */
     public static <T, U> CompletableFuture<U> then(
             CompletableFuture<T> call, Function<? super T, CompletableFuture<U>> next) {

@@ -84,6 +84,9 @@ final class Transport {
 
     Runnable onClose(Runnable action) {
         closing.add(action);
+        if (isClosed.get()) {
+            action.run();
+        }
         return () -> closing.remove(action);
     }
 

@@ -111,12 +111,6 @@ class AttemptsTest {
     }
 
     @Test
-    void aLeaseIsRenewedUntilANodeSaysThatItHasEnded() {
-        assertThat(steps(attempts(RetryPolicy.LEASE, 9000), down, refusal("DENIED"), refusal("LEASE_NOT_FOUND")))
-                .containsExactly("a 100", "a 100", "a end");
-    }
-
-    @Test
     void aLoadWaitsForAClusterButNotForAKeyThatIsFull() {
         Attempts attempts = new Attempts(RetryPolicy.LOAD, Duration.ofMinutes(1), 0);
 

@@ -3,7 +3,8 @@ package io.dotkv.cli.feed;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.posix.Inheritance;
-import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.feeds.ChangeBatch;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,9 +15,9 @@ import java.nio.charset.StandardCharsets;
  */
 record ChangeHandler(ChangePrinter printer, String command) {
     /** Stops at the first run that fails, and returns its exit code. */
-    int handle(WatchResponse response) {
-        printer.tellResyncs(response);
-        for (String line : printer.lines(response).toList()) {
+    int handle(ChangeBatch<Bytes, Bytes> batch) {
+        printer.tellResyncs(batch);
+        for (String line : printer.lines(batch).toList()) {
             int exitCode = run(line);
             if (exitCode != ExitCode.OK) {
                 printer.console()

@@ -1,16 +1,17 @@
 package io.dotkv.cli.feed;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import com.google.protobuf.util.Timestamps;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.ContentLines;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.format.Output;
-import io.dotkv.proto.feed.v1.Change;
-import io.dotkv.proto.feed.v1.Kind;
-import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.cli.format.StrictJson;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.feeds.ChangeBatch;
+import io.dotkv.client.feeds.ChangeKind;
+import io.dotkv.client.feeds.KeyChange;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,28 +23,28 @@ import java.util.stream.Stream;
  * @param source with it they are CloudEvents, whose sources begin with it
  */
 record ChangePrinter(Console console, Output form, Optional<String> source) {
-    void print(WatchResponse response) {
-        lines(response).forEach(console.out()::println);
-        tellResyncs(response);
+    void print(ChangeBatch<Bytes, Bytes> batch) {
+        lines(batch).forEach(console.out()::println);
+        tellResyncs(batch);
         console.out().flush();
     }
 
     /** The line of each change. Only JSON has one for a resync. */
-    Stream<String> lines(WatchResponse response) {
-        Stream<Change> changes = response.getChangesList().stream();
+    Stream<String> lines(ChangeBatch<Bytes, Bytes> batch) {
+        Stream<KeyChange<Bytes, Bytes>> changes = batch.changes().stream();
         if (source.isPresent()) {
-            return changes.map(change -> cloudEvent(change, source.get(), response.getClusterId()));
+            return changes.map(change -> Json.of(cloudEvent(change, source.get(), batch.clusterId())));
         } else if (form == Output.JSON) {
-            return changes.map(Json::lineOf);
+            return changes.map(change -> Json.of(json(change)));
         }
-        return changes.filter(change -> change.getKind() != Kind.RESYNC)
+        return changes.filter(change -> change.kind() != ChangeKind.RESYNC)
                 .map(form == Output.RAW ? ChangePrinter::key : ChangePrinter::line);
     }
 
     /** Tells the person of the resyncs that have no line. */
-    void tellResyncs(WatchResponse response) {
-        long resyncs = response.getChangesList().stream()
-                .filter(change -> change.getKind() == Kind.RESYNC)
+    void tellResyncs(ChangeBatch<Bytes, Bytes> batch) {
+        long resyncs = batch.changes().stream()
+                .filter(change -> change.kind() == ChangeKind.RESYNC)
                 .count();
         if (resyncs > 0 && source.isEmpty() && form != Output.JSON) {
             console.say("resync of " + DisplayText.count(resyncs, "partition", "partitions")
@@ -51,28 +52,44 @@ record ChangePrinter(Console console, Output form, Optional<String> source) {
         }
     }
 
-    private static String key(Change change) {
-        return DisplayText.line(change.getKeyBytes().concat(change.getRawKey()));
+    private static String key(KeyChange<Bytes, Bytes> change) {
+        return DisplayText.line(change.key().orElse(Bytes.EMPTY));
     }
 
-    private static String kind(Change change) {
-        return change.getKind().name().toLowerCase(Locale.ROOT);
+    private static String kind(KeyChange<Bytes, Bytes> change) {
+        return change.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String line(Change change) {
-        StringBuilder line = new StringBuilder(change.hasTime() ? Timestamps.toString(change.getTime()) + "  " : "");
+    private static String line(KeyChange<Bytes, Bytes> change) {
+        StringBuilder line =
+                new StringBuilder(change.time().map(time -> time + "  ").orElse(""));
         line.append(kind(change)).append("  ").append(key(change));
         ContentLines.each(
-                change.getContent(),
+                change.content(),
                 "",
                 (label, value) -> line.append("  ")
                         .append(label.equals("value") ? "" : label + "=")
                         .append(DisplayText.line(value)));
-        change.getEntriesList()
+        String group = change.key().flatMap(Bytes::text).orElse("");
+        change.entries()
                 .forEach(entry -> line.append("  ")
-                        .append(entry.getKey().equals(change.getKey()) ? "" : DisplayText.line(entry.getKey()) + "=")
-                        .append(DisplayText.line(entry.getValueBytes().concat(entry.getRawValue()))));
+                        .append(entry.key().equals(group) ? "" : DisplayText.line(entry.key()) + "=")
+                        .append(DisplayText.line(entry.value())));
         return line.toString();
+    }
+
+    private static Fields json(KeyChange<Bytes, Bytes> change) {
+        Fields fields = new Fields().with("kind", change.kind().name());
+        change.key().ifPresent(key -> fields.bytes("key", "rawKey", key));
+        return fields.with("partition", change.partition())
+                .with("id", change.id().orElse(""))
+                .with(
+                        "content",
+                        Optional.of(change.content())
+                                .filter(content -> !content.isEmpty())
+                                .map(ContentJson::of))
+                .with("entries", change.entries().stream().map(StrictJson::of).toList())
+                .with("time", change.time());
     }
 
     /**
@@ -81,24 +98,17 @@ record ChangePrinter(Console console, Output form, Optional<String> source) {
      *
      * @param cluster empty if the node does not tell it
      */
-    private static String cloudEvent(Change change, String source, String cluster) {
-        String id = cluster.isEmpty() ? change.getId() : cluster + "/" + change.getId();
-        JsonObject event = new JsonObject();
-        event.addProperty("specversion", "1.0");
-        event.addProperty("id", change.hasTime() ? id : UUID.randomUUID().toString());
-        event.addProperty("source", source + "/partitions/" + change.getPartition());
-        event.addProperty("type", "io.dotkv." + kind(change));
-        if (!cluster.isEmpty()) {
-            event.addProperty("dotkvcluster", cluster);
-        }
-        if (change.hasKey()) {
-            event.addProperty("subject", change.getKey());
-        }
-        if (change.hasTime()) {
-            event.addProperty("time", Timestamps.toString(change.getTime()));
-        }
-        event.addProperty("datacontenttype", "application/json");
-        event.add("data", JsonParser.parseString(Json.lineOf(change)));
-        return event.toString();
+    private static Fields cloudEvent(KeyChange<Bytes, Bytes> change, String source, Optional<String> cluster) {
+        String id = cluster.map(name -> name + "/").orElse("") + change.id().orElse("");
+        return new Fields()
+                .with("specversion", "1.0")
+                .with("id", change.time().isPresent() ? id : UUID.randomUUID().toString())
+                .with("source", source + "/partitions/" + change.partition())
+                .with("type", "io.dotkv." + kind(change))
+                .with("dotkvcluster", cluster)
+                .with("subject", change.key().flatMap(Bytes::text))
+                .with("time", change.time())
+                .with("datacontenttype", "application/json")
+                .with("data", json(change));
     }
 }

@@ -1,23 +1,24 @@
 package io.dotkv.cli.feed;
 
-import com.google.protobuf.Timestamp;
+import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
+import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.option.KeyArgument;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.feed.v1.FeedServiceGrpc;
-import io.dotkv.proto.feed.v1.Mode;
-import io.dotkv.proto.feed.v1.ReadAtRequest;
-import io.dotkv.proto.feed.v1.ReadAtResponse;
-import io.dotkv.proto.feed.v1.WatchRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.feeds.WatchOptions;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +41,7 @@ public final class HistoryCommand extends LookupCommand {
             paramLabel = "TIME",
             converter = InstantConverter.class,
             description = "Show the contents so long ago, or at an instant: 2h, 2030-01-31T12:00:00Z.")
-    private @Nullable Timestamp at;
+    private @Nullable Instant at;
 
     @Mixin
     private OutputOption output = new OutputOption();
@@ -51,46 +52,33 @@ public final class HistoryCommand extends LookupCommand {
     private long writes;
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         ChangePrinter printer = new ChangePrinter(console, output.form(), Optional.empty());
-        try (Client client = options.openClient()) {
+        try (DotKv db = options.open()) {
             if (at != null) {
-                return show(client.read(
-                        FeedServiceGrpc.getReadAtMethod(),
-                        ReadAtRequest.newBuilder()
-                                .setRawKey(key.bytes())
-                                .setTime(at)
-                                .build()));
+                return show(db.feeds(Codec.binary(), Codec.binary()).readAt(key.data(), at));
             }
-            WatchRequest all = WatchRequest.newBuilder()
-                    .setRawKey(key.bytes())
-                    .setMode(Mode.EVENTS)
-                    .setFromBeginning(true)
-                    .setUntilCaughtUp(true)
-                    .build();
-            WatchNotices watch = new WatchNotices(console, all, options.timeout(), response -> {
-                writes += response.getChangesCount();
-                printer.print(response);
+            WatchOptions all = WatchOptions.key(key.data()).events().fromBeginning();
+            int exitCode = new WatchNotices(console, true, options.timeout()).run(db, all, batch -> {
+                writes += batch.changes().size();
+                printer.print(batch);
                 return ExitCode.OK;
             });
-            int exitCode = watch.run(client);
             return exitCode != ExitCode.OK || writes > 0 ? exitCode : nothing(" has no writes in the history.");
         }
     }
 
-    private int show(ReadAtResponse response) {
+    private int show(Content<Bytes> content) {
         Table table = new Table();
         switch (output.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW -> ContentLines.each(response.getContent(), "", (label, value) -> console.rawLine(value));
-            case TABLE ->
+            case JSON -> console.out().println(Json.lines(Map.of("content", ContentJson.of(content))));
+            case RAW ->
                 ContentLines.each(
-                        response.getContent(), "", (label, value) -> table.row(label, DisplayText.text(value)));
+                        content, "", (label, value) -> console.rawLine(ByteString.copyFrom(value.toByteArray())));
+            case TABLE -> ContentLines.each(content, "", (label, value) -> table.row(label, DisplayText.text(value)));
         }
         table.printTo(console.out());
-        return response.getContent().getSerializedSize() > 0
-                ? ExitCode.OK
-                : nothing(" was deleted or had expired at that time.");
+        return content.isEmpty() ? nothing(" was deleted or had expired at that time.") : ExitCode.OK;
     }
 
     private int nothing(String why) {

@@ -2,7 +2,6 @@ package io.dotkv.cli.feed;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.Timestamp;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
@@ -14,14 +13,13 @@ import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.transfer.BadLine;
 import io.dotkv.cli.transfer.TextInput;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.feed.v1.CommitRequest;
-import io.dotkv.proto.feed.v1.DeleteGroupRequest;
-import io.dotkv.proto.feed.v1.FeedServiceGrpc;
-import io.dotkv.proto.feed.v1.Mode;
-import io.dotkv.proto.feed.v1.WatchRequest;
-import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.feeds.ChangeBatch;
+import io.dotkv.client.feeds.Feeds;
+import io.dotkv.client.feeds.WatchOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,7 +71,7 @@ public final class WatchCommand extends ConsoleCommand {
             paramLabel = "TIME",
             converter = InstantConverter.class,
             description = "Like --events, from so long ago or from an instant: 2h, 2030-01-31T12:00:00Z.")
-    private @Nullable Timestamp since;
+    private @Nullable Instant since;
 
     @Option(
             names = "--position",
@@ -124,7 +123,7 @@ public final class WatchCommand extends ConsoleCommand {
     private String saved = "";
 
     @Override
-    public Integer call() throws CallFailed, IOException {
+    public Integer call() throws IOException {
         refuse(key != null && !prefix.isEmpty(), "give either KEY or --prefix TEXT");
         refuse(group != null && position != null, "give either --group or --position");
         refuse(exec != null && exec.isBlank(), "--exec needs a command");
@@ -136,17 +135,15 @@ public final class WatchCommand extends ConsoleCommand {
         String origin = source == null ? "/dotkv" : source.toASCIIString();
         ChangePrinter printer =
                 new ChangePrinter(console, output.form(), cloudEvents ? Optional.of(origin) : Optional.empty());
-        try (Client client = options.openClient()) {
-            if (deleteGroup) {
-                client.repeat(
-                        FeedServiceGrpc.getDeleteGroupMethod(),
-                        DeleteGroupRequest.newBuilder().setGroup(group).build());
+        try (DotKv db = options.open()) {
+            Feeds<String, String> groups = db.withRetry(Retry.ROUNDS).feeds();
+            if (deleteGroup && group != null) {
+                groups.deleteGroup(group);
                 return ExitCode.OK;
             }
-            return new WatchNotices(
-                            console, request().build(), options.timeout(), response -> take(client, printer, response))
-                    .run(client);
-        } catch (CallFailed failure) {
+            return new WatchNotices(console, once, options.timeout())
+                    .run(db, from(changes()), batch -> take(groups, printer, batch));
+        } catch (DotKvException failure) {
             if (position != null && failure.reason().equals("MALFORMED_TOKEN")) {
                 console.say(DisplayText.line(position.toString())
                         + " holds no position. Restore the file, or delete it to begin anew.");
@@ -155,39 +152,35 @@ public final class WatchCommand extends ConsoleCommand {
         }
     }
 
-    private int take(Client client, ChangePrinter printer, WatchResponse response) {
+    private int take(Feeds<?, ?> groups, ChangePrinter printer, ChangeBatch<Bytes, Bytes> batch) {
         int exitCode = ExitCode.OK;
         if (exec == null) {
-            printer.print(response);
+            printer.print(batch);
         } else {
-            exitCode = new ChangeHandler(printer, exec).handle(response);
+            exitCode = new ChangeHandler(printer, exec).handle(batch);
         }
-        String token = response.getToken();
-        if (exitCode == ExitCode.OK && !token.isEmpty() && !token.equals(saved)) {
-            save(client, token);
+        if (exitCode == ExitCode.OK) {
+            batch.token().filter(token -> !token.equals(saved)).ifPresent(token -> save(groups, token));
         }
         return exitCode;
     }
 
-    private WatchRequest.Builder request() throws IOException {
-        Mode mode = events || since != null ? Mode.EVENTS : Mode.STATES;
-        WatchRequest.Builder request = WatchRequest.newBuilder()
-                .setPrefix(prefix)
-                .setStrict(strict)
-                .setMode(causal ? Mode.CAUSAL_EVENTS : mode)
-                .setFromBeginning(fromBeginning)
-                .setUntilCaughtUp(once);
-        if (key != null) {
-            request.setRawKey(writing.bytes(key));
-        }
-        if (since != null) {
-            request.setSince(since);
-        }
-        if (position != null && Files.exists(position)) {
+    private WatchOptions changes() {
+        WatchOptions watch = key == null ? WatchOptions.prefix(prefix) : WatchOptions.key(writing.data(key));
+        watch = strict ? watch.strict() : watch;
+        watch = events ? watch.events() : watch;
+        watch = causal ? watch.causalEvents() : watch;
+        return since == null ? watch : watch.since(since);
+    }
+
+    private WatchOptions from(WatchOptions watch) throws IOException {
+        if (group != null) {
+            return watch.inGroup(group);
+        } else if (position != null && Files.exists(position)) {
             FileErrors.reading(position).ifPresent(why -> refuse(true, "--position: " + why));
-            request.setToken(tokenIn(position));
+            return watch.after(tokenIn(position));
         }
-        return group == null ? request : request.setGroup(group);
+        return fromBeginning ? watch.fromBeginning() : watch;
     }
 
     private static String tokenIn(Path file) throws IOException {
@@ -198,15 +191,10 @@ public final class WatchCommand extends ConsoleCommand {
         }
     }
 
-    private void save(Client client, String token) {
+    private void save(Feeds<?, ?> groups, String token) {
         try {
             if (group != null) {
-                client.repeat(
-                        FeedServiceGrpc.getCommitMethod(),
-                        CommitRequest.newBuilder()
-                                .setGroup(group)
-                                .setToken(token)
-                                .build());
+                groups.commit(group, token);
             } else if (position != null) {
                 Path next = Files.writeString(
                         Path.of(position + ".new"),
@@ -217,8 +205,8 @@ public final class WatchCommand extends ConsoleCommand {
                 Files.move(next, position, StandardCopyOption.ATOMIC_MOVE);
             }
             saved = token;
-        } catch (CallFailed failure) {
-            console.say("the position was not committed, so changes can be repeated: " + failure.sentence());
+        } catch (DotKvException failure) {
+            console.say("the position was not committed, so changes can be repeated: " + failure.getMessage());
         } catch (IOException e) {
             throw new UsageException("--position: cannot write " + e.getMessage());
         }

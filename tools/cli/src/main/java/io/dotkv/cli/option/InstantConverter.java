@@ -1,26 +1,31 @@
 package io.dotkv.cli.option;
 
-import com.google.protobuf.Timestamp;
-import com.google.protobuf.util.Timestamps;
+import com.google.common.collect.Range;
 import io.dotkv.cli.api.DurationConverter;
-import java.text.ParseException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses an instant: a date and time with its zone, or a duration for so long ago. */
-public final class InstantConverter implements ITypeConverter<Timestamp> {
+public final class InstantConverter implements ITypeConverter<Instant> {
+    /** What RFC 3339 can write. */
+    private static final Range<Instant> YEARS =
+            Range.closed(Instant.parse("0001-01-01T00:00:00Z"), Instant.parse("9999-12-31T23:59:59.999999999Z"));
+
     @Override
-    public Timestamp convert(String text) {
+    public Instant convert(String text) {
         try {
-            // Timestamps alone takes February 30 for a day in March.
-            return text.contains("-")
-                    ? Timestamps.parse(Instant.parse(text).toString())
-                    : Timestamps.fromMillis(System.currentTimeMillis()
+            Instant time = text.contains("-")
+                    ? Instant.parse(text)
+                    : Instant.ofEpochMilli(System.currentTimeMillis()
                             - new DurationConverter().convert(text).toMillis());
-        } catch (ParseException | DateTimeException | IllegalArgumentException e) {
-            throw new TypeConversionException("\"" + text + "\" is not a time; write 2030-01-31T12:00:00Z");
+            if (YEARS.contains(time)) {
+                return time;
+            }
+        } catch (DateTimeException | IllegalArgumentException malformed) {
+            // Told below.
         }
+        throw new TypeConversionException("\"" + text + "\" is not a time; write 2030-01-31T12:00:00Z");
     }
 }

@@ -2,8 +2,7 @@ package io.dotkv.cli.strict;
 
 import com.google.common.primitives.Booleans;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.proto.strict.v1.Condition;
-import java.util.Optional;
+import io.dotkv.client.strict.StrictOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -21,17 +20,17 @@ final class ConditionOptions {
     @Option(names = "--if-found", description = "Only if the key has a value.")
     private boolean found;
 
-    Optional<Condition> message() {
+    StrictOptions options() {
         UsageException.refuse(
                 Booleans.countTrue(version != null, value != null, absent, found) > 1,
                 "give at most one of the --if options");
         if (version != null) {
-            return Optional.of(Condition.newBuilder().setVersion(version).build());
+            return StrictOptions.ifVersion(version);
         } else if (value != null) {
-            return Optional.of(Condition.newBuilder().setValue(value).build());
+            return StrictOptions.ifValue(value);
+        } else if (absent) {
+            return StrictOptions.ifAbsent();
         }
-        return absent || found
-                ? Optional.of(Condition.newBuilder().setAbsent(absent).build())
-                : Optional.empty();
+        return found ? StrictOptions.ifFound() : StrictOptions.DEFAULT;
     }
 }

@@ -37,9 +37,14 @@ final class JobSupervision {
             return new Periods(grace.orElse(USUAL_GRACE), lostGrace, margin);
         }
 
+        /** How long before the end of its lease a job must be asked to stop. */
+        Duration toStop() {
+            return lostGrace.plus(margin);
+        }
+
         /** Whether a job may run with so much left of its lease. */
         boolean suffices(Duration leaseLeft) {
-            return leaseLeft.compareTo(lostGrace.plus(margin)) > 0;
+            return leaseLeft.compareTo(toStop()) > 0;
         }
     }
 

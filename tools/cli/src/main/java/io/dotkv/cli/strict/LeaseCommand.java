@@ -4,15 +4,10 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.ConditionalCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.KeptLease;
-import io.dotkv.proto.strict.v1.KeepAliveRequest;
-import io.dotkv.proto.strict.v1.LockRequest;
-import io.dotkv.proto.strict.v1.LockResponse;
-import io.dotkv.proto.strict.v1.LockServiceGrpc;
-import io.dotkv.proto.strict.v1.RevokeRequest;
-import io.dotkv.proto.strict.v1.UnlockRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.locks.Leases;
+import io.dotkv.client.locks.LockResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,37 +42,21 @@ public final class LeaseCommand extends ConditionalCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        try (Client client = options.openClient()) {
+    public Integer call() {
+        try (DotKv db = options.open()) {
+            Leases leases = db.withRetry(Retry.ROUNDS).locks().leases();
             switch (words.getFirst() + "/" + (words.size() - 1)) {
-                case "grant/0" -> console.out().println(KeptLease.grant(client, ttl));
-                case "keep-alive/1" ->
-                    client.repeat(
-                            LockServiceGrpc.getKeepAliveMethod(),
-                            KeepAliveRequest.newBuilder().setLease(words.get(1)).build());
-                case "revoke/1" ->
-                    client.repeat(
-                            LockServiceGrpc.getRevokeMethod(),
-                            RevokeRequest.newBuilder().setLease(words.get(1)).build());
-                case "unlock/2" ->
-                    client.repeat(
-                            LockServiceGrpc.getUnlockMethod(),
-                            UnlockRequest.newBuilder()
-                                    .setLease(words.get(1))
-                                    .setName(words.get(2))
-                                    .build());
+                case "grant/0" -> console.out().println(leases.grant(ttl));
+                case "keep-alive/1" -> leases.keepAlive(words.get(1));
+                case "revoke/1" -> leases.revoke(words.get(1));
+                case "unlock/2" -> leases.unlock(words.get(1), words.get(2));
                 case "lock/2" -> {
-                    LockResponse response = client.repeat(
-                            LockServiceGrpc.getLockMethod(),
-                            LockRequest.newBuilder()
-                                    .setLease(words.get(1))
-                                    .setName(words.get(2))
-                                    .build());
-                    if (!response.getAcquired()) {
-                        console.say(LockCommand.heldBy(response) + ".");
+                    LockResult result = leases.lock(words.get(1), words.get(2));
+                    if (!result.isAcquired()) {
+                        console.say(LockNotices.heldBy(result.holders()) + ".");
                         return ExitCode.CONDITION_FAILED;
                     }
-                    console.out().println(response.getToken());
+                    console.out().println(result.token().getAsLong());
                 }
                 default ->
                     throw new UsageException("write grant, keep-alive ID, lock ID NAME, unlock ID NAME or revoke ID");

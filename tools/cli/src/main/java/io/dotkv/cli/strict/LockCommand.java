@@ -1,6 +1,5 @@
 package io.dotkv.cli.strict;
 
-import com.google.common.collect.Comparators;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
@@ -8,22 +7,22 @@ import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.strict.v1.GetHoldersRequest;
-import io.dotkv.proto.strict.v1.GetHoldersResponse;
-import io.dotkv.proto.strict.v1.LockRequest;
-import io.dotkv.proto.strict.v1.LockResponse;
-import io.dotkv.proto.strict.v1.LockServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.locks.HeldLock;
+import io.dotkv.client.locks.LockHolder;
+import io.dotkv.client.locks.LockOptions;
+import io.dotkv.client.locks.Locks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,77 +107,72 @@ public final class LockCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed, InterruptedException {
+    public Integer call() throws InterruptedException {
         UsageException.refuse(
                 ttl.compareTo(SHORTEST_TTL) < 0 || holders < 1, "--ttl is at least 2s, and --holders at least 1");
         UsageException.refuse(noWait && wait != null, "give either --wait or --no-wait");
-        try (Client client = options.openClient()) {
+        try (DotKv db = options.open()) {
             if (command.isEmpty()) {
-                return show(client.read(
-                        LockServiceGrpc.getGetHoldersMethod(),
-                        GetHoldersRequest.newBuilder().setName(name).build()));
+                return show(db.locks().holders(name));
             }
-            try (Client brief = new Client(
-                            client.endpoints(),
-                            Comparators.min(ttl.dividedBy(2), options.timeout()),
-                            options.credentials().read());
-                    LockWaiter waiter = new LockWaiter(console, client, brief, ttl);
-                    Interruption interruption = Interruption.showing(waiter::close)) {
-                return runLocked(waiter, interruption);
+            // Closing the client revokes the lease.
+            try (Interruption interruption = Interruption.showing(db::close)) {
+                try {
+                    return runLocked(db.withRetry(Retry.ROUNDS).locks(), interruption);
+                } catch (DotKvException failure) {
+                    if (interruption.begun()) {
+                        return ExitCode.INTERRUPTED;
+                    }
+                    throw failure;
+                }
             }
         }
     }
 
-    private int runLocked(LockWaiter waiter, Interruption interruption) throws CallFailed, InterruptedException {
+    private int runLocked(Locks locks, Interruption interruption) throws InterruptedException {
         JobSupervision.Periods periods = JobSupervision.Periods.of(ttl, Optional.ofNullable(grace));
-        LockRequest claim = LockRequest.newBuilder()
-                .setName(name)
-                .setHolders(holders)
-                .setValue(value)
-                .build();
+        LockOptions claim = LockOptions.DEFAULT
+                .withTtl(ttl)
+                .withMargin(periods.toStop())
+                .withHolders(holders)
+                .withValue(value)
+                .withListener(new LockNotices(console));
         Duration patience = noWait ? Duration.ZERO : Objects.requireNonNullElse(wait, FOR_EVER);
-        OptionalLong token = waiter.acquire(claim, patience, periods::suffices);
-        int exitCode = ExitCode.CONDITION_FAILED;
-        if (token.isPresent()) {
-            try (LockedJob job = new LockedJob(console, periods)) {
-                exitCode = interruption.begun()
-                        ? ExitCode.INTERRUPTED
-                        : job.run(command, token.getAsLong(), waiter.lease()::left);
-            }
+        Optional<HeldLock> acquired = locks.tryLock(name, patience, claim);
+        if (acquired.isEmpty()) {
+            return ExitCode.CONDITION_FAILED;
         }
-        waiter.lease().unlock(name);
-        return exitCode;
+        try (HeldLock lock = acquired.get();
+                LockedJob job = new LockedJob(console, periods)) {
+            return interruption.begun() ? ExitCode.INTERRUPTED : job.run(command, lock.token(), lock::remaining);
+        }
     }
 
-    static String heldBy(LockResponse response) {
-        if (response.getHoldersCount() == 0) {
-            return "others wait for the lock";
-        }
-        return response.getHoldersList().stream()
-                .map(holder -> holder.getValue().isEmpty()
-                        ? "lease " + holder.getLease()
-                        : DisplayText.line(holder.getValue()))
-                .collect(Collectors.joining(" and ", "the lock is held by ", ""));
-    }
-
-    private int show(GetHoldersResponse response) {
+    private int show(List<LockHolder> present) {
         Table table = new Table();
         switch (output.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW ->
-                response.getHoldersList().forEach(holder -> console.out().println(holder.getValue()));
+            case JSON ->
+                console.out()
+                        .println(Json.lines(Map.of(
+                                "holders",
+                                present.stream().map(LockCommand::json).toList())));
+            case RAW -> present.forEach(holder -> console.out().println(holder.value()));
             case TABLE ->
-                response.getHoldersList()
-                        .forEach(holder -> table.row(
-                                "token " + holder.getToken(),
-                                "lease " + holder.getLease(),
-                                DisplayText.line(holder.getValue())));
+                present.forEach(holder -> table.row(
+                        "token " + holder.token(), "lease " + holder.lease(), DisplayText.line(holder.value())));
         }
         table.printTo(console.out());
-        if (response.getHoldersCount() == 0) {
+        if (present.isEmpty()) {
             console.say("nobody holds the lock " + DisplayText.line(name) + ".");
             return ExitCode.NOT_FOUND;
         }
         return ExitCode.OK;
+    }
+
+    private static Fields json(LockHolder holder) {
+        return new Fields()
+                .with("lease", holder.lease())
+                .with("value", holder.value())
+                .with("token", holder.token());
     }
 }

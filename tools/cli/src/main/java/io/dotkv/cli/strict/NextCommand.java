@@ -4,11 +4,10 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.strict.v1.NextRequest;
-import io.dotkv.proto.strict.v1.NextResponse;
-import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.strict.SequenceOptions;
+import io.dotkv.client.strict.Strict;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
@@ -39,17 +38,18 @@ public final class NextCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         UsageException.refuse(
                 count < 1 || calls < 1 || cache < 0, "--count, --calls and --cache take positive numbers");
-        NextRequest.Builder request =
-                NextRequest.newBuilder().setName(name).setCount(count).setCache(cache);
-        try (Client client = options.openClient()) {
+        SequenceOptions numbers = SequenceOptions.DEFAULT.withCount(count).withCache(cache);
+        try (DotKv db = options.open()) {
+            Strict<String> strict = db.withRetry(Retry.ROUNDS).strict();
+            long last = 0;
             for (long call = 0; call < calls; call++) {
-                NextResponse numbers = client.repeat(StrictServiceGrpc.getNextMethod(), request.build());
-                request.setAfter(numbers.getLast());
+                long first = strict.next(name, numbers.after(last));
+                last = first + (count - 1);
                 console.out()
-                        .println(LongStream.rangeClosed(numbers.getFirst(), numbers.getLast())
+                        .println(LongStream.rangeClosed(first, last)
                                 .mapToObj(Long::toString)
                                 .collect(Collectors.joining("\n")));
             }

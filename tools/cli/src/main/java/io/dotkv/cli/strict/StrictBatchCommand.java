@@ -1,11 +1,12 @@
 package io.dotkv.cli.strict;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.JsonFormat;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ValueArgument;
-import io.dotkv.proto.strict.v1.BatchRequest;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.strict.StrictBatch;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,14 +33,14 @@ final class StrictBatchCommand extends StrictWriteCommand {
     private ValueArgument source = new ValueArgument();
 
     @Override
-    BatchRequest.Builder request() throws IOException {
-        BatchRequest.Builder request = BatchRequest.newBuilder();
-        try {
-            JsonFormat.parser().merge(source.read(json, console.in()).toStringUtf8(), request);
-        } catch (InvalidProtocolBufferException e) {
-            throw new UsageException("the request is not a BatchRequest in JSON: "
-                    + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
-        }
-        return request;
+    Consumer<StrictBatch<Bytes>> operations() throws IOException {
+        String text = new String(source.data(json, console.in()).toByteArray(), StandardCharsets.UTF_8);
+        return batch -> {
+            try {
+                batch.json(text);
+            } catch (IllegalArgumentException malformed) {
+                throw new UsageException(String.valueOf(malformed.getMessage()));
+            }
+        };
     }
 }

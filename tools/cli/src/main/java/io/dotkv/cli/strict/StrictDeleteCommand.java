@@ -1,8 +1,9 @@
 package io.dotkv.cli.strict;
 
-import io.dotkv.proto.strict.v1.BatchRequest;
-import io.dotkv.proto.strict.v1.DeleteRequest;
-import io.dotkv.proto.strict.v1.Operation;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.strict.StrictBatch;
+import io.dotkv.client.strict.StrictOptions;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -17,9 +18,8 @@ final class StrictDeleteCommand extends StrictWriteCommand {
     private ConditionOptions condition = new ConditionOptions();
 
     @Override
-    BatchRequest.Builder request() {
-        DeleteRequest.Builder request = DeleteRequest.newBuilder().setKey(key);
-        condition.message().ifPresent(request::setOnlyIf);
-        return BatchRequest.newBuilder().addOperations(Operation.newBuilder().setDelete(request));
+    Consumer<StrictBatch<Bytes>> operations() {
+        StrictOptions write = condition.options();
+        return batch -> batch.delete(key, write);
     }
 }

@@ -1,10 +1,9 @@
 package io.dotkv.cli.strict;
 
-import com.google.protobuf.util.Durations;
-import io.dotkv.proto.strict.v1.BatchRequest;
-import io.dotkv.proto.strict.v1.ExpireRequest;
-import io.dotkv.proto.strict.v1.Operation;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.strict.StrictBatch;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,11 +19,8 @@ final class StrictExpireCommand extends StrictWriteCommand {
     private @Nullable Duration ttl;
 
     @Override
-    BatchRequest.Builder request() {
-        ExpireRequest.Builder request = ExpireRequest.newBuilder().setKey(key);
-        if (ttl != null) {
-            request.setTtl(Durations.fromMillis(ttl.toMillis()));
-        }
-        return BatchRequest.newBuilder().addOperations(Operation.newBuilder().setExpire(request));
+    Consumer<StrictBatch<Bytes>> operations() {
+        Duration time = ttl;
+        return time == null ? batch -> batch.persist(key) : batch -> batch.expire(key, time);
     }
 }

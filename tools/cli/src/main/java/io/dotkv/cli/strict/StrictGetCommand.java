@@ -1,20 +1,21 @@
 package io.dotkv.cli.strict;
 
-import com.google.protobuf.util.Durations;
+import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.OtherKeySpace;
+import io.dotkv.cli.format.StrictJson;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.strict.v1.Entry;
-import io.dotkv.proto.strict.v1.GetRequest;
-import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.strict.StrictEntry;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -35,34 +36,35 @@ final class StrictGetCommand extends LookupCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed, IOException {
-        try (Client client = options.openClient()) {
-            Entry entry = client.read(
-                            StrictServiceGrpc.getGetMethod(),
-                            GetRequest.newBuilder().setKey(key).build())
-                    .getEntry();
+    public Integer call() throws IOException {
+        try (DotKv db = options.open()) {
+            Optional<StrictEntry<Bytes>> entry = db.strict(Codec.binary()).get(key);
             switch (output.form()) {
-                case JSON -> console.out().println(Json.of(entry));
-                case RAW -> entry.getValueBytes().concat(entry.getRawValue()).writeTo(console.bytes());
-                case TABLE -> rows(entry, new Table()).printTo(console.out());
+                case JSON -> console.out().println(Json.lines(StrictJson.of(key, entry)));
+                case RAW ->
+                    console.bytes()
+                            .write(entry.map(StrictEntry::value)
+                                    .orElse(Bytes.EMPTY)
+                                    .toByteArray());
+                case TABLE -> rows(key, entry, new Table()).printTo(console.out());
             }
-            if (entry.getVersion() == 0) {
-                console.say("the strict key " + DisplayText.line(key) + " has no value."
-                        + OtherKeySpace.ordinaryHint(client, entry.getKeyBytes()));
+            if (entry.isEmpty()) {
+                try (var client = options.openClient()) {
+                    console.say("the strict key " + DisplayText.line(key) + " has no value."
+                            + OtherKeySpace.ordinaryHint(client, ByteString.copyFromUtf8(key)));
+                }
                 return ExitCode.NOT_FOUND;
             }
             return ExitCode.OK;
         }
     }
 
-    static Table rows(Entry entry, Table table) {
-        table.row("key", DisplayText.line(entry.getKey()));
-        if (entry.getVersion() != 0) {
-            table.row("value", DisplayText.text(entry.getValueBytes().concat(entry.getRawValue())));
-        }
-        table.row("version", Long.toString(entry.getVersion()));
-        return entry.hasTtl()
-                ? table.row("expires", "in " + DisplayText.span(Durations.toMillis(entry.getTtl())))
-                : table;
+    static Table rows(String key, Optional<StrictEntry<Bytes>> entry, Table table) {
+        table.row("key", DisplayText.line(key));
+        entry.ifPresent(found -> table.row("value", DisplayText.text(found.value())));
+        table.row("version", entry.map(StrictEntry::version).orElse(0L).toString());
+        entry.flatMap(StrictEntry::ttl)
+                .ifPresent(ttl -> table.row("expires", "in " + DisplayText.span(ttl.toMillis())));
+        return table;
     }
 }

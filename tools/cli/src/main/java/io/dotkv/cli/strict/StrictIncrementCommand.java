@@ -1,10 +1,10 @@
 package io.dotkv.cli.strict;
 
-import com.google.protobuf.util.Durations;
-import io.dotkv.proto.strict.v1.BatchRequest;
-import io.dotkv.proto.strict.v1.IncrementRequest;
-import io.dotkv.proto.strict.v1.Operation;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.strict.StrictBatch;
+import io.dotkv.client.strict.StrictOptions;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,16 +33,9 @@ final class StrictIncrementCommand extends StrictWriteCommand {
     private ConditionOptions condition = new ConditionOptions();
 
     @Override
-    BatchRequest.Builder request() {
-        IncrementRequest.Builder request = IncrementRequest.newBuilder()
-                .setKey(key)
-                .setAmount(amount)
-                .setMin(min)
-                .setMax(max);
-        if (ttl != null) {
-            request.setTtl(Durations.fromMillis(ttl.toMillis()));
-        }
-        condition.message().ifPresent(request::setOnlyIf);
-        return BatchRequest.newBuilder().addOperations(Operation.newBuilder().setIncrement(request));
+    Consumer<StrictBatch<Bytes>> operations() {
+        StrictOptions bounded = condition.options().withMin(min).withMax(max);
+        StrictOptions write = ttl == null ? bounded : bounded.withTtl(ttl);
+        return batch -> batch.increment(key, amount, write);
     }
 }

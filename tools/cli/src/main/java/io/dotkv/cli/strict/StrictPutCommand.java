@@ -1,12 +1,12 @@
 package io.dotkv.cli.strict;
 
-import com.google.protobuf.util.Durations;
 import io.dotkv.cli.option.ValueArgument;
-import io.dotkv.proto.strict.v1.BatchRequest;
-import io.dotkv.proto.strict.v1.Operation;
-import io.dotkv.proto.strict.v1.PutRequest;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.strict.StrictBatch;
+import io.dotkv.client.strict.StrictOptions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,12 +36,10 @@ final class StrictPutCommand extends StrictWriteCommand {
     private ConditionOptions condition = new ConditionOptions();
 
     @Override
-    BatchRequest.Builder request() throws IOException {
-        PutRequest.Builder request = PutRequest.newBuilder().setKey(key).setRawValue(source.read(value, console.in()));
-        if (ttl != null) {
-            request.setTtl(Durations.fromMillis(ttl.toMillis()));
-        }
-        condition.message().ifPresent(request::setOnlyIf);
-        return BatchRequest.newBuilder().addOperations(Operation.newBuilder().setPut(request));
+    Consumer<StrictBatch<Bytes>> operations() throws IOException {
+        Bytes bytes = source.data(value, console.in());
+        StrictOptions write =
+                ttl == null ? condition.options() : condition.options().withTtl(ttl);
+        return batch -> batch.put(key, bytes, write);
     }
 }

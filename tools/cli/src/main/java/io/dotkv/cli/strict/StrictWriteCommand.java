@@ -5,21 +5,26 @@ import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.ConditionalCommand;
+import io.dotkv.cli.format.Fields;
+import io.dotkv.cli.format.StrictJson;
 import io.dotkv.cli.format.UnknownWrite;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.NonEmptyText;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.RetryDecision;
-import io.dotkv.proto.strict.v1.BatchRequest;
-import io.dotkv.proto.strict.v1.BatchResponse;
-import io.dotkv.proto.strict.v1.Result;
-import io.dotkv.proto.strict.v1.StrictServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.call.UnknownOutcomeException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.strict.StrictBatch;
+import io.dotkv.client.strict.StrictBatchResult;
+import io.dotkv.client.strict.StrictVerdict;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,47 +50,52 @@ abstract class StrictWriteCommand extends ConditionalCommand {
     @Mixin
     private ClientOptions options = new ClientOptions();
 
-    abstract BatchRequest.Builder request() throws IOException;
+    abstract Consumer<StrictBatch<Bytes>> operations() throws IOException;
 
     @Override
-    public Integer call() throws CallFailed, UnknownWrite, IOException {
+    public Integer call() throws UnknownWrite, IOException {
         UsageException.refuse(
                 options.timeout().compareTo(LONGEST_TIMEOUT) > 0, "--timeout is at most 55s for a strict write");
-        BatchRequest request = BatchRequest.newBuilder()
-                .setRequestId(requestId)
-                .mergeFrom(request().build())
-                .build();
-        try (Client client = options.openClient()) {
-            return show(client.writeUntilKnown(StrictServiceGrpc.getBatchMethod(), request));
-        } catch (CallFailed failure) {
-            if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
-                throw new UnknownWrite(failure, request.getRequestId());
-            }
-            throw failure;
+        Consumer<StrictBatch<Bytes>> operations = operations();
+        try (DotKv db = options.open()) {
+            return show(db.withRetry(Retry.ROUNDS)
+                    .strict(Codec.binary())
+                    .batch(batch -> operations.accept(batch.requestId(requestId))));
+        } catch (UnknownOutcomeException failure) {
+            throw new UnknownWrite(failure, failure.requestId().orElse(requestId));
         }
     }
 
-    private int show(BatchResponse response) {
-        List<Long> version = response.getVersion() == 0 ? List.of() : List.of(response.getVersion());
+    private int show(StrictBatchResult<Bytes> result) {
+        List<Long> version = result.version() == 0 ? List.of() : List.of(result.version());
         switch (output.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW ->
-                (response.getNumbersCount() > 0 ? response.getNumbersList() : version).forEach(console.out()::println);
+            case JSON -> console.out().println(Json.lines(json(result)));
+            case RAW -> (result.numbers().isEmpty() ? version : result.numbers()).forEach(console.out()::println);
             case TABLE -> {
                 Table table = new Table();
-                response.getNumbersList().forEach(number -> table.row("number", number.toString()));
+                result.numbers().forEach(number -> table.row("number", number.toString()));
                 version.forEach(number -> table.row("version", number.toString()));
-                response.getCurrentList().forEach(entry -> StrictGetCommand.rows(entry, table));
+                result.current().forEach((key, entry) -> StrictGetCommand.rows(key, entry, table));
                 table.printTo(console.out());
             }
         }
-        if (response.getResult() == Result.APPLIED) {
+        if (result.isApplied()) {
             return ExitCode.OK;
         }
-        console.say((response.getResult() == Result.OUT_OF_BOUNDS
+        console.say((result.verdict() == StrictVerdict.OUT_OF_BOUNDS
                         ? "the sum would leave its bounds"
                         : "the condition does not hold")
                 + "; nothing was changed.");
         return ExitCode.CONDITION_FAILED;
+    }
+
+    private static Fields json(StrictBatchResult<Bytes> result) {
+        List<Fields> current = new ArrayList<>();
+        result.current().forEach((key, entry) -> current.add(StrictJson.of(key, entry)));
+        return new Fields()
+                .with("result", result.verdict().name())
+                .with("version", result.version())
+                .with("numbers", result.numbers())
+                .with("current", current);
     }
 }
