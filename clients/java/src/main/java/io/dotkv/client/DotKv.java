@@ -1,13 +1,17 @@
 package io.dotkv.client;
 
+import io.dotkv.client.admin.Admin;
+import io.dotkv.client.admin.AsyncAdmin;
 import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
+import io.dotkv.client.call.TraceSampler;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.feeds.Feeds;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.ClientSettings;
+import io.dotkv.client.internal.TraceStart;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.locks.Locks;
 import io.dotkv.client.strict.Strict;
@@ -109,6 +113,16 @@ public final class DotKv implements AutoCloseable {
 
     public <K, V> Feeds<K, V> feeds(Codec<K> keys, Codec<V> values) {
         return new Feeds<>(caller, keys, values);
+    }
+
+    /** What operators do: the cluster, single nodes, and security. */
+    public Admin admin() {
+        return new Admin(new AsyncAdmin(caller));
+    }
+
+    /** The same client, whose calls the nodes trace if the sampler says so. Its calls do not share a stream. */
+    public DotKv withTracing(TraceSampler sampler) {
+        return new DotKv(caller.intercepted(node -> TraceStart.at(node, sampler)), isBorrowed);
     }
 
     /** The same client with another timeout for each call. */

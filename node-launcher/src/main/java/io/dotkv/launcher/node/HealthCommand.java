@@ -2,18 +2,17 @@ package io.dotkv.launcher.node;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
+import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.CredentialOptions;
 import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.node.NodeHealth;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
-import io.grpc.Status;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
+import io.dotkv.client.call.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,19 +59,16 @@ public final class HealthCommand extends ConsoleCommand {
     @Override
     public Integer call() {
         Endpoint node = node();
-        HealthCheckRequest request =
-                HealthCheckRequest.newBuilder().setService(service).build();
-        try (Client client = new Client(List.of(node), patience(), credentials.read())) {
-            ServingStatus status =
-                    client.read(HealthGrpc.getCheckMethod(), request).getStatus();
+        try (DotKv db = Connection.open(List.of(node), patience(), credentials.get())) {
+            NodeHealth status = db.admin().node(node).health(service);
             console.out().println(node + ": " + status);
-            return status == ServingStatus.SERVING ? ExitCode.OK : ExitCode.UNAVAILABLE;
-        } catch (CallFailed failure) {
+            return status == NodeHealth.SERVING ? ExitCode.OK : ExitCode.UNAVAILABLE;
+        } catch (DotKvException failure) {
             console.say(
-                    failure.code() == Status.Code.NOT_FOUND
+                    failure.code() == ErrorCode.NOT_FOUND
                             ? node + " has no layer named " + service
                                     + "; the names are those of the services, such as dotkv.storage.v1.StorageService."
-                            : failure.sentence());
+                            : String.valueOf(failure.getMessage()));
             return ExitCode.UNAVAILABLE;
         }
     }

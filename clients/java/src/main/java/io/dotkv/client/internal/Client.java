@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes single calls to a cluster through several endpoints, in the given order.
@@ -33,7 +32,6 @@ public final class Client implements AutoCloseable {
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final AtomicInteger turn = new AtomicInteger();
-    private final @Nullable CallTraces traces = CallTraces.CURRENT.isBound() ? CallTraces.CURRENT.get() : null;
 
     /** A client of a cluster; the timeout holds for each call with all its tries. */
     public Client(List<Endpoint> endpoints, Duration timeout, ChannelSecurity credentials) {
@@ -157,7 +155,7 @@ public final class Client implements AutoCloseable {
             throws CallFailed {
         long left = Math.max(1, deadline - System.nanoTime());
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(left, TimeUnit.NANOSECONDS);
-        Channel channel = traces == null ? channels.to(endpoint) : traces.traced(this, endpoint, channels.to(endpoint));
+        Channel channel = channels.to(endpoint);
         return new CallAttempt<>(channel, endpoint, kind, method).call(request, options, patience);
     }
 
@@ -167,9 +165,7 @@ public final class Client implements AutoCloseable {
 
     @Override
     public void close() {
-        if (traces != null) {
-            traces.fetch(this, channels);
-        }
+
         channels.close();
     }
 }

@@ -1,7 +1,12 @@
 package io.dotkv.client.internal;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import com.google.protobuf.Message;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.Retry;
 import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
@@ -13,229 +18,233 @@ import io.dotkv.proto.cluster.v1.Phase;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * Asks every endpoint and every member at once for its view of the cluster and the description of its storage.
+ * Asks every endpoint and every member at once for its view of the cluster and the description of its storage. Each is
+ * asked once: that a node does not answer is a result. Immutable.
  *
  * <p>A member is asked where an endpoint reached it, because the address it goes by among its peers (the name of a
  * container, say) may mean nothing here; only members that no endpoint reached are looked for at that address.
  */
 public final class ClusterSurvey {
-    /** A view and where it was got. */
-    private record Answer(Endpoint at, GetClusterResponse view) {}
+    /** For a node that is believed to be down. */
+    private static final Duration BRIEF = Duration.ofSeconds(1);
 
-    private final Client client;
-    private final List<Answer> answers = new ArrayList<>();
-    private final Map<String, Member> members = new TreeMap<>();
-    private List<NodeReport> reports = List.of();
-    private volatile @Nullable CallFailed denied;
+    private static final Call<GetClusterRequest, GetClusterResponse> VIEW =
+            Call.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance());
+    private static final Call<DescribeRequest, DescribeResponse> DESCRIBE =
+            Call.read(StorageServiceGrpc.getDescribeMethod(), DescribeRequest.getDefaultInstance());
 
-    public ClusterSurvey(Client client) {
-        this.client = client;
+    private final Caller caller;
+    private final List<View> views;
+    private final List<Found> members;
+
+    /** A view, and where it was got. */
+    public record View(Endpoint at, GetClusterResponse cluster) {}
+
+    /**
+     * What was found of one member.
+     *
+     * @param at where it answered, or was looked for
+     * @param own the cluster as it sees it
+     * @param nobodyListens whether its machine said that nothing listens at its address
+     * @param instead another node that answered where this one, or its storage, was looked for
+     */
+    public record Found(
+            Member member,
+            String at,
+            Optional<GetClusterResponse> own,
+            Optional<DescribeResponse> storage,
+            boolean nobodyListens,
+            Optional<AddressMismatch> instead) {
+        public String node() {
+            return member.getNode();
+        }
+    }
+
+    /** Neither part is there if the address is none. */
+    private record Reply<R>(Optional<R> answer, Optional<DotKvException> failure) {
+        static <R> CompletableFuture<Reply<R>> none() {
+            return CompletableFuture.completedFuture(new Reply<>(Optional.empty(), Optional.empty()));
+        }
+    }
+
+    private ClusterSurvey(Caller caller, List<View> views, List<Found> members) {
+        this.caller = caller;
+        this.views = views;
+        this.members = members;
     }
 
     /** A survey that has asked the endpoints and looked at the members. */
-    public static ClusterSurvey of(Client client) throws CallFailed {
-        ClusterSurvey survey = new ClusterSurvey(client);
-        survey.askEndpoints();
-        survey.lookAtMembers();
-        return survey;
+    public static CompletableFuture<ClusterSurvey> of(Caller caller) {
+        return Stages.then(ofEndpoints(caller), ClusterSurvey::withMembers);
+    }
+
+    /** Asks the endpoints how they see the cluster; fails if none answers. */
+    public static CompletableFuture<ClusterSurvey> ofEndpoints(Caller given) {
+        // A client that fails over does not wait its whole timeout for one node that hangs.
+        Caller caller = (given.retry() == Retry.FAIL_OVER
+                        ? given.withTimeout(given.timeout().dividedBy(4))
+                        : given)
+                .withRetry(Retry.EACH_NODE_ONCE);
+        List<Endpoint> endpoints = caller.endpoints();
+        return all(endpoints.stream().map(endpoint -> ask(caller, endpoint, VIEW)))
+                .thenApply(replies -> {
+                    List<View> views = new ArrayList<>();
+                    Streams.forEachPair(
+                            endpoints.stream(),
+                            replies.stream(),
+                            (at, reply) -> reply.answer.ifPresent(cluster -> views.add(new View(at, cluster))));
+                    if (views.isEmpty()) {
+                        throw Iterables.getLast(replies).failure.orElseThrow();
+                    }
+                    return new ClusterSurvey(caller, List.copyOf(views), List.of());
+                });
+    }
+
+    /** Looks at every member that any view names. Fails if the caller lacks the role. */
+    public CompletableFuture<ClusterSurvey> withMembers() {
+        SortedMap<String, Member> named = new TreeMap<>();
+        views.forEach(view -> view.cluster.getMembersList().forEach(each -> named.putIfAbsent(each.getNode(), each)));
+        return all(named.values().stream().map(this::look)).thenApply(found -> new ClusterSurvey(caller, views, found));
+    }
+
+    /** Of the endpoints that have answered: at least one. */
+    public List<View> views() {
+        return views;
+    }
+
+    /** In order of name. */
+    public List<Found> members() {
+        return members;
+    }
+
+    /** Calls a node that was reached in a cluster; empty while none has formed. */
+    public Optional<Caller> inCluster() {
+        return views.stream()
+                .filter(view -> view.cluster.getPhase() == Phase.FORMED)
+                .findFirst()
+                .map(view -> caller.at(List.of(view.at)));
     }
 
     /** Calls a layer of each member that has answered before, all at once; the answers that came, by name. */
-    public <Q, R> SortedMap<String, R> askMembers(
-            Function<Addresses, String> layer, MethodDescriptor<Q, R> method, Q request) {
-        List<Callable<Map.Entry<String, R>>> questions = new ArrayList<>();
-        for (NodeReport report : reports) {
-            Addresses addresses =
-                    Objects.requireNonNull(members.get(report.node())).getAddresses();
-            String address =
-                    layer.apply(addresses).equals(addresses.getCluster()) ? report.at() : layer.apply(addresses);
-            if (report.own().isPresent() && !address.isEmpty()) {
-                questions.add(() -> Map.entry(report.node(), client.readAt(Endpoint.parse(address), method, request)));
+    public <Q extends Message, R> CompletableFuture<SortedMap<String, R>> askMembers(
+            Function<Addresses, String> layer, Call<Q, R> call) {
+        SortedMap<String, CompletableFuture<Reply<R>>> replies = new TreeMap<>();
+        for (Found found : members) {
+            Addresses addresses = found.member.getAddresses();
+            String address = layer.apply(addresses);
+            if (found.own.isPresent()) {
+                replies.put(
+                        found.node(), ask(caller, address.equals(addresses.getCluster()) ? found.at : address, call));
             }
         }
-        SortedMap<String, R> byNode = new TreeMap<>();
-        all(questions).stream()
-                .filter(future -> future.state() == Future.State.SUCCESS)
-                .map(Future::resultNow)
-                .forEach(answer -> byNode.put(answer.getKey(), answer.getValue()));
-        return byNode;
+        return all(replies.values().stream()).thenApply(done -> {
+            SortedMap<String, R> answers = new TreeMap<>();
+            replies.forEach((node, reply) -> reply.join().answer.ifPresent(answer -> answers.put(node, answer)));
+            return answers;
+        });
     }
 
-    /** Asks the endpoints how they see the cluster; fails when none answers. */
-    public void askEndpoints() throws CallFailed {
-        List<Callable<Answer>> questions = new ArrayList<>();
-        client.endpoints().forEach(endpoint -> questions.add(() -> view(endpoint)));
-        CallFailed last = null;
-        for (Future<Answer> future : all(questions)) {
-            try {
-                answers.add(future.get());
-            } catch (ExecutionException | InterruptedException failed) {
-                last = failed.getCause() instanceof CallFailed failure ? failure : last;
-            }
-        }
-        if (answers.isEmpty() && last != null) {
-            throw last;
-        }
-    }
-
-    /** The views got so far. */
-    public Collection<GetClusterResponse> views() {
-        return answers.stream().map(Answer::view).toList();
-    }
-
-    /** The endpoints that have answered from a formed cluster, by its id. */
-    public SortedMap<String, List<Endpoint>> endpointsByCluster() {
-        return answers.stream()
-                .filter(answer -> answer.view.getPhase() == Phase.FORMED)
-                .collect(Collectors.groupingBy(
-                        answer -> answer.view.getClusterId(),
-                        TreeMap::new,
-                        Collectors.mapping(Answer::at, Collectors.toList())));
-    }
-
-    /** Where a node that is in a cluster was reached. */
-    public Endpoint reachedInACluster() {
-        return answers.stream()
-                .filter(answer -> answer.view.getPhase() == Phase.FORMED)
-                .findFirst()
-                .orElseThrow()
-                .at;
-    }
-
-    /** Looks at every member that any view names, in order of name. Fails if the caller lacks the role. */
-    public List<NodeReport> lookAtMembers() throws CallFailed {
-        views().forEach(view -> view.getMembersList().forEach(member -> members.putIfAbsent(member.getNode(), member)));
-        List<Callable<NodeReport>> questions = new ArrayList<>();
-        members.values().forEach(member -> questions.add(() -> look(member)));
-        reports = all(questions).stream().map(Future::resultNow).toList();
-        CallFailed refusal = denied;
-        if (refusal != null) {
-            throw refusal;
-        }
-        return reports;
-    }
-
-    private NodeReport look(Member member) {
-        Answer reached = answers.stream()
-                .filter(answer -> isOf(member, answer.view))
-                .findFirst()
-                .orElse(null);
-        boolean onePort =
-                member.getAddresses().getStorage().equals(member.getAddresses().getCluster());
-        if (reached != null) {
-            String storage =
-                    onePort ? reached.at.toString() : member.getAddresses().getStorage();
-            return report(member, reached.at.toString(), Optional.of(reached.view), describe(storage), false);
-        }
-        String address = member.getAddresses().getCluster();
-        Optional<DescribeResponse> storage =
-                onePort ? Optional.empty() : describe(member.getAddresses().getStorage());
-        try {
-            GetClusterResponse view = member.getHealth() == Health.ALIVE
-                    ? view(Endpoint.parse(address)).view
-                    : client.readBrieflyAt(
-                            Endpoint.parse(address),
-                            ClusterServiceGrpc.getGetClusterMethod(),
-                            GetClusterRequest.getDefaultInstance());
-            storage = onePort && isOf(member, view) ? describe(address) : storage;
-            return report(member, address, Optional.of(view), storage, false);
-        } catch (CallFailed failure) {
-            return report(member, address, Optional.empty(), storage, failure.nobodyListens());
-        } catch (IllegalArgumentException noAddress) {
-            return report(member, address, Optional.empty(), storage, false);
-        }
+    private CompletableFuture<Found> look(Member member) {
+        Addresses at = member.getAddresses();
+        boolean hasOnePort = at.getStorage().equals(at.getCluster());
+        Optional<View> reached =
+                views.stream().filter(view -> isOf(member, view.cluster)).findFirst();
+        String address = reached.map(view -> view.at.toString()).orElse(at.getCluster());
+        Caller asking = member.getHealth() == Health.ALIVE || caller.timeout().compareTo(BRIEF) < 0
+                ? caller
+                : caller.withTimeout(BRIEF);
+        CompletableFuture<Reply<GetClusterResponse>> own = reached.isPresent()
+                ? CompletableFuture.completedFuture(new Reply<>(reached.map(View::cluster), Optional.empty()))
+                : ask(asking, address, VIEW);
+        CompletableFuture<Reply<DescribeResponse>> storage = hasOnePort
+                ? own.thenCompose(
+                        reply -> reply.answer.filter(view -> isOf(member, view)).isPresent()
+                                ? ask(caller, address, DESCRIBE)
+                                : Reply.none())
+                : ask(caller, at.getStorage(), DESCRIBE);
+        return own.thenCombine(storage, (view, described) -> found(member, address, view, described));
     }
 
     /** What another node has answered at an address of the member is not taken for the member's. */
-    private NodeReport report(
-            Member member,
-            String at,
-            Optional<GetClusterResponse> view,
-            Optional<DescribeResponse> storage,
-            boolean nobodyListens) {
-        Optional<AddressMismatch> otherNode = view.flatMap(
-                found -> mismatch(member, at, new NodeIdentity(found.getClusterId(), found.getAnsweredBy())));
-        Optional<AddressMismatch> otherStorage = storage.flatMap(found -> mismatch(
-                member, member.getAddresses().getStorage(), new NodeIdentity(found.getClusterId(), found.getNode())));
-        return new NodeReport(
-                member.getNode(),
+    private Found found(Member member, String at, Reply<GetClusterResponse> view, Reply<DescribeResponse> storage) {
+        if (storage.failure.isPresent() && storage.failure.get().code() == ErrorCode.PERMISSION_DENIED) {
+            throw storage.failure.get();
+        }
+        Optional<AddressMismatch> otherNode =
+                view.answer.flatMap(found -> mismatch(member, at, found.getClusterId(), found.getAnsweredBy()));
+        Optional<AddressMismatch> otherStorage = storage.answer.flatMap(
+                found -> mismatch(member, member.getAddresses().getStorage(), found.getClusterId(), found.getNode()));
+        return new Found(
+                member,
                 at,
-                view.filter(_ -> otherNode.isEmpty()),
-                storage.filter(_ -> otherStorage.isEmpty()),
-                nobodyListens,
+                view.answer.filter(found -> otherNode.isEmpty()),
+                storage.answer.filter(found -> otherStorage.isEmpty()),
+                view.failure.filter(DotKvException::isConnectionRefused).isPresent(),
                 otherNode.or(() -> otherStorage));
     }
 
     private boolean isOf(Member member, GetClusterResponse view) {
-        return !identityOf(member).contradicts(new NodeIdentity(view.getClusterId(), view.getAnsweredBy()));
+        return mismatch(member, "", view.getClusterId(), view.getAnsweredBy()).isEmpty();
     }
 
-    private Optional<AddressMismatch> mismatch(Member member, String address, NodeIdentity found) {
-        return Optional.of(AddressMismatch.newBuilder()
-                        .setAddress(address)
-                        .setNode(member.getNode())
-                        .setFoundNode(found.node())
-                        .setFoundClusterId(found.clusterId())
-                        .build())
-                .filter(_ -> found.contradicts(identityOf(member)));
-    }
-
-    private NodeIdentity identityOf(Member member) {
-        String clusterId = answers.stream()
-                .map(answer -> answer.view.getClusterId())
+    /** Present if the one that was found is surely another. A node knows no cluster before one has formed. */
+    private Optional<AddressMismatch> mismatch(Member member, String address, String foundCluster, String foundNode) {
+        String clusterId = views.stream()
+                .map(view -> view.cluster.getClusterId())
                 .filter(id -> !id.isEmpty())
                 .findFirst()
                 .orElse("");
-        return new NodeIdentity(clusterId, member.getNode());
+        return differ(clusterId, foundCluster) || differ(member.getNode(), foundNode)
+                ? Optional.of(AddressMismatch.newBuilder()
+                        .setAddress(address)
+                        .setNode(member.getNode())
+                        .setFoundNode(foundNode)
+                        .setFoundClusterId(foundCluster)
+                        .build())
+                : Optional.empty();
     }
 
-    private Answer view(Endpoint endpoint) throws CallFailed {
-        return new Answer(
-                endpoint,
-                client.readAt(
-                        endpoint, ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance()));
+    private static boolean differ(String one, String other) {
+        return !one.isEmpty() && !other.isEmpty() && !one.equals(other);
     }
 
-    private Optional<DescribeResponse> describe(String address) {
+    private static <R> CompletableFuture<Reply<R>> ask(Caller caller, String address, Call<?, R> call) {
         try {
-            return Optional.of(client.readAt(
-                    Endpoint.parse(address),
-                    StorageServiceGrpc.getDescribeMethod(),
-                    DescribeRequest.getDefaultInstance()));
-        } catch (CallFailed | IllegalArgumentException unanswered) {
-            if (unanswered instanceof CallFailed failure && failure.code() == Status.Code.PERMISSION_DENIED) {
-                denied = failure;
-            }
-            return Optional.empty();
+            return ask(caller, Endpoint.parse(address), call);
+        } catch (IllegalArgumentException noAddress) {
+            return Reply.none();
         }
     }
 
-    private static <T> List<Future<T>> all(List<Callable<T>> questions) {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            return threads.invokeAll(questions);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while asking the nodes", interrupted);
-        }
+    private static <R> CompletableFuture<Reply<R>> ask(Caller caller, Endpoint node, Call<?, R> call) {
+        return caller.at(List.of(node)).call(call).handle((answer, thrown) -> {
+            if (thrown == null) {
+                return new Reply<>(Optional.of(answer), Optional.empty());
+            }
+            // A failure without an endpoint is the client's own, and says nothing of the node.
+            if (Stages.causeOf(thrown) instanceof DotKvException failure
+                    && failure.endpoint().isPresent()) {
+                return new Reply<>(Optional.empty(), Optional.of(failure));
+            }
+            throw new CompletionException(Stages.causeOf(thrown));
+        });
+    }
+
+    private static <T> CompletableFuture<List<T>> all(Stream<CompletableFuture<T>> questions) {
+        List<CompletableFuture<T>> asked = questions.toList();
+        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
     }
 }

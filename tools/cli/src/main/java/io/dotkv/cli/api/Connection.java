@@ -30,6 +30,11 @@ public final class Connection {
                 .pipelining(false);
     }
 
+    /** A client with the settings of most commands, whose calls {@code --trace} shows. */
+    public static DotKv open(List<Endpoint> endpoints, Duration timeout, Credentials credentials) {
+        return TracedCalls.ifWanted(open(to(endpoints, timeout, credentials)), credentials);
+    }
+
     /** A usage error if the certificates cannot be used. */
     public static DotKv open(DotKv.Builder settings) {
         // What the transport warns of, such as an unknown name, is said in a sentence where the call fails.

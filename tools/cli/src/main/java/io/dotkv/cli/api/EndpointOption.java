@@ -48,8 +48,8 @@ public final class EndpointOption {
     /** A client that tries these endpoints in their order, each once. */
     public DotKv open(Duration timeout) {
         return shared == null
-                ? Connection.open(settings(timeout))
-                : shared.borrowed().withTimeout(timeout).at(endpoints);
+                ? Connection.open(endpoints, timeout, credentials.get())
+                : TracedCalls.ifWanted(shared.borrowed().withTimeout(timeout).at(endpoints), credentials.get());
     }
 
     /** The endpoints: at least one. */

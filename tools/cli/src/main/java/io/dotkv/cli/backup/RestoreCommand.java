@@ -8,8 +8,12 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.PrefixOption;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.PolicyRestore;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
 import io.dotkv.client.internal.RetryDecision;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.RestoreMode;
@@ -114,7 +118,9 @@ public final class RestoreCommand extends ConsoleCommand {
         try (BackupProgress progress = new BackupProgress(console);
                 BackupTransfer calls = transfer.open(progress)) {
             if (withUsers) {
-                var _ = UserRestore.plan(calls.client(), manifest.getPolicy());
+                try (DotKv db = transfer.connect()) {
+                    UserRestore.check(db, manifest.getPolicy());
+                }
             }
             BackupRestorer restorer = new BackupRestorer(calls, chain, spec(manifest));
             String clusterId = restorer.begin(check);
@@ -125,27 +131,40 @@ public final class RestoreCommand extends ConsoleCommand {
             }
             try {
                 total = restorer.restore(clusterId);
-                users = withUsers ? restoreUsers(calls.client(), manifest.getPolicy()) : 0;
+                users = withUsers ? restoreUsers(manifest.getPolicy()) : 0;
             } catch (CallFailed failure) {
-                throw failure.afterOtherWrites(
-                        failure.verdict() == RetryDecision.REFUSED
-                                ? "The restore is incomplete, and stops here again unless the cause is removed."
-                                : "The restore is incomplete. The same command continues it.");
+                throw failure.afterOtherWrites(advice(failure.verdict() == RetryDecision.REFUSED));
             }
         }
         print(total, users);
         return ExitCode.OK;
     }
 
+    private static String advice(boolean isRefused) {
+        return isRefused
+                ? "The restore is incomplete, and stops here again unless the cause is removed."
+                : "The restore is incomplete. The same command continues it.";
+    }
+
     /** Returns how many were added. The policy can have changed while the keys were restored. */
-    private int restoreUsers(Client client, Policy saved) throws CallFailed, BackupException {
-        UserRestore plan = UserRestore.plan(client, saved);
-        plan.apply(client);
-        if (!plan.kept().isEmpty()) {
-            console.say("these users have other roles or limits than in the backup, and keep them: "
-                    + DisplayText.line(String.join(", ", plan.kept())));
+    private int restoreUsers(Policy saved) throws BackupException {
+        PolicyRestore plan;
+        try (DotKv db = transfer.connect()) {
+            plan = UserRestore.apply(db, saved);
+        } catch (DotKvException failure) {
+            String sentence = failure.getMessage() + " " + advice(failure instanceof RefusedException);
+            throw new UnknownOutcomeException(
+                    sentence,
+                    failure.code(),
+                    failure.reason(),
+                    failure.endpoint().orElse(null),
+                    "");
         }
-        return plan.missing().size();
+        if (!plan.keptUsers().isEmpty()) {
+            console.say("these users have other roles or limits than in the backup, and keep them: "
+                    + DisplayText.line(String.join(", ", plan.keptUsers())));
+        }
+        return plan.addedUsers().size();
     }
 
     private RestoreSpec spec(BackupManifest manifest) {

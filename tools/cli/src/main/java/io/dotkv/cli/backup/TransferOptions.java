@@ -2,6 +2,7 @@ package io.dotkv.cli.backup;
 
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.DotKv;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,6 +25,10 @@ final class TransferOptions {
 
     @Mixin
     private ClientOptions client = new ClientOptions();
+
+    DotKv connect() {
+        return client.open();
+    }
 
     BackupTransfer open(BackupProgress progress) {
         UsageException.refuse(rateMib < 0, "--rate-mib is 0 or more, not " + rateMib);

@@ -1,25 +1,16 @@
 package io.dotkv.cli.cluster;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Contact;
-import io.dotkv.proto.replication.v1.ConvergeRequest;
-import io.dotkv.proto.replication.v1.ConvergeResponse;
-import io.dotkv.proto.replication.v1.Convergence;
-import io.dotkv.proto.replication.v1.ConvergingNode;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ConvergeResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,8 +35,10 @@ import picocli.CommandLine.Option;
             ExitCode.LINE_INTERNAL
         })
 final class ClusterConvergeCommand extends ConsoleCommand {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final Duration CALL = Duration.ofSeconds(5);
+
+    private List<String> said = List.of();
 
     @Option(names = "--wait", description = "Wait until all replicas have the data written before the call.")
     private boolean wait;
@@ -64,45 +57,31 @@ final class ClusterConvergeCommand extends ConsoleCommand {
     private EndpointOption endpoint = new EndpointOption();
 
     @Override
-    public Integer call() throws CallFailed {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        try (Client client =
-                new Client(endpoint.all(), CALL, endpoint.credentials().read())) {
-            ConvergeResponse response = ask(client, ByteString.EMPTY);
-            List<String> said = List.of();
-            while (wait && !isReached(response) && deadline - System.nanoTime() > 0) {
-                List<String> sentences = sentences(response);
-                if (!sentences.equals(said)) {
-                    console.say(String.join("; ", sentences) + ".");
-                    said = sentences;
-                }
-                LockSupport.parkNanos(Math.clamp(deadline - System.nanoTime(), 1, PAUSE_NANOS));
-                response = ask(client, response.getGoal());
-            }
-            show(response);
-            return wait && !isReached(response) ? ExitCode.UNAVAILABLE : ExitCode.OK;
+    public Integer call() {
+        try (DotKv db = endpoint.open(CALL)) {
+            ConvergeResult result = db.admin().cluster().converge(wait ? timeout : Duration.ZERO, this::sayIfNew);
+            show(result);
+            return wait && !result.isConverged() ? ExitCode.UNAVAILABLE : ExitCode.OK;
         }
     }
 
-    private static ConvergeResponse ask(Client client, ByteString goal) throws CallFailed {
-        return client.read(
-                ReplicationServiceGrpc.getConvergeMethod(),
-                ConvergeRequest.newBuilder().setGoal(goal).build());
+    private void sayIfNew(ConvergeResult result) {
+        List<String> sentences = sentences(result);
+        if (!sentences.equals(said)) {
+            console.say(String.join("; ", sentences) + ".");
+            said = sentences;
+        }
     }
 
-    private static boolean isReached(ConvergeResponse response) {
-        return response.getConvergence() == Convergence.CONVERGED;
-    }
-
-    private void show(ConvergeResponse response) {
+    private void show(ConvergeResult result) {
         switch (output.form()) {
-            case RAW -> console.out().println(most(response));
-            case JSON -> console.out().println(Json.of(response));
+            case RAW -> console.out().println(most(result));
+            case JSON -> console.out().println(Json.lines(ClusterJson.of(result)));
             case TABLE -> {
-                if (isReached(response)) {
+                if (result.isConverged()) {
                     console.out().println("All data written before this call is on all of its replicas.");
                 } else {
-                    sentences(response).forEach(sentence -> console.out().println(sentence + "."));
+                    sentences(result).forEach(sentence -> console.out().println(sentence + "."));
                     console.out()
                             .println(
                                     wait
@@ -114,34 +93,34 @@ final class ClusterConvergeCommand extends ConsoleCommand {
     }
 
     /** What there is to say of the nodes that are not there yet, one sentence each; empty when all are. */
-    private static List<String> sentences(ConvergeResponse response) {
-        return response.getNodesList().stream()
+    private static List<String> sentences(ConvergeResult result) {
+        return result.nodes().stream()
                 .map(ClusterConvergeCommand::sentence)
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private static Optional<String> sentence(ConvergingNode node) {
-        boolean reached = node.getContact() == Contact.REACHED;
-        if (!node.hasMissingEvents()) {
-            return Optional.of(node.getNode() + " is not reachable; what it lacks is not known");
+    private static Optional<String> sentence(ConvergeResult.Distance node) {
+        if (node.missingEvents().isEmpty()) {
+            return Optional.of(node.node() + " is not reachable; what it lacks is not known");
         }
-        if (node.getMissingEvents() == 0) {
-            return reached
+        long events = node.missingEvents().getAsLong();
+        if (events == 0) {
+            return node.isReached()
                     ? Optional.empty()
-                    : Optional.of(node.getNode() + " is not reachable; it lacked nothing when it was last heard of");
+                    : Optional.of(node.node() + " is not reachable; it lacked nothing when it was last heard of");
         }
-        return Optional.of(node.getNode() + " lacks " + (reached ? "" : "at least ")
-                + DisplayText.count(node.getMissingEvents(), "event", "events") + " of "
-                + DisplayText.count(node.getMissingPartitions(), "partition", "partitions")
-                + (reached ? "" : "; not reachable"));
+        return Optional.of(node.node() + " lacks " + (node.isReached() ? "" : "at least ")
+                + DisplayText.count(events, "event", "events") + " of "
+                + DisplayText.count(node.missingPartitions().orElse(0), "partition", "partitions")
+                + (node.isReached() ? "" : "; not reachable"));
     }
 
     /** How many events the node that is farthest away lacks; "unknown" when that is not known of some node. */
-    private static String most(ConvergeResponse response) {
-        return response.getNodesList().stream().allMatch(ConvergingNode::hasMissingEvents)
-                ? Long.toString(response.getNodesList().stream()
-                        .mapToLong(ConvergingNode::getMissingEvents)
+    private static String most(ConvergeResult result) {
+        return result.nodes().stream().allMatch(node -> node.missingEvents().isPresent())
+                ? Long.toString(result.nodes().stream()
+                        .mapToLong(node -> node.missingEvents().getAsLong())
                         .max()
                         .orElse(0))
                 : "unknown";

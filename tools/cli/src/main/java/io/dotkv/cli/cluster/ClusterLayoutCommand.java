@@ -6,13 +6,9 @@ import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.GetLayoutRequest;
-import io.dotkv.proto.cluster.v1.GetLayoutResponse;
-import io.dotkv.proto.cluster.v1.PartitionReplicas;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterAdmin;
+import io.dotkv.client.admin.cluster.PartitionLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,38 +33,38 @@ final class ClusterLayoutCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        try (Client client = options.openClient()) {
-            GetLayoutResponse layout =
-                    client.read(ClusterServiceGrpc.getGetLayoutMethod(), GetLayoutRequest.getDefaultInstance());
+    public Integer call() {
+        try (DotKv db = options.open()) {
+            ClusterAdmin cluster = db.admin().cluster();
+            PartitionLayout layout = cluster.layout();
             switch (output.form()) {
-                case JSON -> console.out().println(Json.of(layout));
+                case JSON -> console.out().println(Json.lines(ClusterJson.of(layout)));
                 case RAW ->
-                    layout.getPartitionsList()
+                    layout.partitions()
                             .forEach(partition -> console.out()
-                                    .println(partition.getPartition() + "\t"
-                                            + String.join(",", partition.getNodesList())));
-                case TABLE -> table(client, layout);
+                                    .println(partition.number() + "\t" + String.join(",", partition.nodes())));
+                case TABLE -> table(cluster, layout);
             }
         }
         return ExitCode.OK;
     }
 
-    private void table(Client client, GetLayoutResponse layout) throws CallFailed {
+    private void table(ClusterAdmin cluster, PartitionLayout layout) {
         Map<String, List<Integer>> groups = new TreeMap<>();
-        for (PartitionReplicas partition : layout.getPartitionsList()) {
-            groups.computeIfAbsent(String.join(" ", partition.getNodesList()), unseen -> new ArrayList<>())
-                    .add(partition.getPartition());
+        for (PartitionLayout.Partition partition : layout.partitions()) {
+            groups.computeIfAbsent(String.join(" ", partition.nodes()), unseen -> new ArrayList<>())
+                    .add(partition.number());
         }
         Table table = new Table().row("REPLICAS", "COUNT", "PARTITIONS");
         groups.forEach((nodes, partitions) ->
                 table.row(nodes, Integer.toString(partitions.size()), partitionNumbers(partitions)));
         table.printTo(console.out());
-        if (layout.getPartitionsList().stream().anyMatch(partition -> partition.getNextCount() > 0)) {
+        if (!layout.moving().isEmpty()) {
             console.out().println();
         }
-        new MovesStatus(client, ClusterSurvey.of(client), layout).printTo(console.out());
-        console.say("layout version " + layout.getVersion() + ", " + layout.getPartitionsCount() + " partitions.");
+        new MovesStatus(cluster.moves(layout)).printTo(console.out());
+        console.say("layout version " + layout.version() + ", "
+                + layout.partitions().size() + " partitions.");
     }
 
     private static String partitionNumbers(List<Integer> partitions) {

@@ -6,13 +6,13 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.GetClusterRequest;
-import io.dotkv.proto.cluster.v1.GetClusterResponse;
-import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
-import io.dotkv.proto.cluster.v1.LeaveForGoodResponse;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterAdmin;
+import io.dotkv.client.admin.cluster.ClusterInfo;
+import io.dotkv.client.admin.cluster.LeavingNode;
+import io.dotkv.client.admin.cluster.MemberInfo;
+import io.dotkv.client.call.Endpoint;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,39 +46,35 @@ final class ClusterLeaveCommand extends WriteCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed, InterruptedException {
-        try (Client client = options.openClient()) {
-            refuse(client.endpoints().size() != 1, "choose the node that leaves with one --endpoint, not several");
+    public Integer call() {
+        try (DotKv db = options.open()) {
+            refuse(options.endpoints().size() != 1, "choose the node that leaves with one --endpoint, not several");
             refuse(force && cancel, "--cancel lets the node stay, and --force lets it leave at once");
             refuse(wait && cancel, "--cancel lets the node stay, so there is nothing to --wait for");
-            GetClusterResponse before =
-                    client.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance());
-            LeaveForGoodResponse leaving = client.write(
-                    ClusterServiceGrpc.getLeaveForGoodMethod(),
-                    LeaveForGoodRequest.newBuilder()
-                            .setForce(force)
-                            .setCancel(cancel)
-                            .build());
-            console.say(leaving.getNode() + " (number " + leaving.getNumber() + ") "
-                    + whatFollows(leaving.getPartitions()));
-            if (!cancel && leaving.getPartitions() > 0) {
-                warnOfFewerReplicas(before, leaving.getNumber());
+            Endpoint node = options.endpoints().getFirst();
+            ClusterAdmin cluster = db.admin().cluster();
+            ClusterInfo before = cluster.info();
+            LeavingNode leaving =
+                    cancel ? cluster.cancelLeave(node) : force ? cluster.forceLeave(node) : cluster.leave(node);
+            console.say(leaving.node() + " (number " + leaving.number() + ") " + whatFollows(leaving.partitions()));
+            List<MemberInfo> others = before.members().stream()
+                    .filter(member ->
+                            member.number().isPresent() && member.number().getAsInt() != leaving.number())
+                    .toList();
+            if (!cancel && leaving.partitions() > 0) {
+                before.partitions().ifPresent(partitions -> warnOfFewerReplicas(others, partitions.wantedReplicas()));
             }
-            return wait
-                    ? new DepartureWatch(console, leaving.getNumber())
-                            .await(options, client.endpoints().getFirst(), before)
-                    : ExitCode.OK;
+            return wait ? new DepartureWatch(console, leaving.number()).await(db, node, others) : ExitCode.OK;
         }
     }
 
-    private void warnOfFewerReplicas(GetClusterResponse cluster, int number) {
-        long holders = cluster.getMembersList().stream()
-                .filter(member -> member.hasNumber() && member.getNumber() != number && !member.getLeaving())
-                .filter(member -> !member.hasCapacity() || member.getCapacity() > 0)
+    private void warnOfFewerReplicas(List<MemberInfo> others, int wanted) {
+        long holders = others.stream()
+                .filter(member -> !member.isLeaving() && member.capacity().orElse(1) > 0)
                 .count();
-        if (holders < cluster.getWantedReplicas()) {
+        if (holders < wanted) {
             console.say("warning: each partition will have " + DisplayText.count(holders, "replica", "replicas")
-                    + " instead of " + cluster.getWantedReplicas() + "."
+                    + " instead of " + wanted + "."
                     + (holders <= 2 ? " Requests at quorum will fail while any one node is down." : "")
                     + (force ? " Add a node." : " Add a node, or keep this one with --cancel."));
         }

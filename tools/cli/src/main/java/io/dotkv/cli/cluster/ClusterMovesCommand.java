@@ -5,21 +5,16 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.ControlMovesRequest;
-import io.dotkv.proto.cluster.v1.ControlMovesResponse;
-import io.dotkv.proto.cluster.v1.GetLayoutRequest;
-import io.dotkv.proto.cluster.v1.GetLayoutResponse;
-import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
-import java.util.LinkedHashMap;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterAdmin;
+import io.dotkv.client.admin.cluster.MoveControl;
+import io.dotkv.client.admin.cluster.PartitionLayout;
+import io.dotkv.client.admin.cluster.PlannedChange;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -81,90 +76,77 @@ final class ClusterMovesCommand extends WriteCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(megabytes != null && megabytes < 0, "--max-mb-per-second takes 0 or more, not " + megabytes);
         refuse(
                 wait && (action == Action.PAUSE || action == Action.ABORT),
                 "moves that are paused do not end, so --wait cannot be combined with " + action);
-        try (Client client = options.openClient()) {
+        try (DotKv db = options.open()) {
+            ClusterAdmin cluster = db.admin().cluster();
             if (action != null || megabytes != null) {
-                say(client.write(ClusterServiceGrpc.getControlMovesMethod(), request()));
+                say(cluster.controlMoves(
+                        megabytes == null ? control() : control().withBytesPerSecond(megabytes * MEGA)));
             }
-            GetLayoutResponse layout = layout(client);
+            PartitionLayout layout = cluster.layout();
             long begunNanos = System.nanoTime();
-            while (wait && isToGoOn(client, layout, System.nanoTime() - begunNanos)) {
-                if (isMoving(layout)) {
+            while (wait && isToGoOn(cluster, layout, System.nanoTime() - begunNanos)) {
+                if (!layout.moving().isEmpty()) {
                     begunNanos = System.nanoTime();
-                    show(client, layout);
+                    show(cluster, layout);
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
-                layout = layout(client);
+                layout = cluster.layout();
             }
-            show(client, layout);
+            show(cluster, layout);
         }
         return ExitCode.OK;
     }
 
-    private static boolean isMoving(GetLayoutResponse layout) {
-        return new MovesReport(layout.getPartitionsList()).partitions() > 0;
-    }
-
     /** Whether partitions move, or are to move and have not begun yet. */
-    private static boolean isToGoOn(Client client, GetLayoutResponse layout, long idleNanos) throws CallFailed {
-        return !layout.getMoves().getPaused()
-                && (isMoving(layout)
+    private static boolean isToGoOn(ClusterAdmin cluster, PartitionLayout layout, long idleNanos) {
+        return !layout.isPaused()
+                && (!layout.moving().isEmpty()
                         || (idleNanos < LONGEST_IDLE_NANOS
-                                && client.read(
-                                                        ClusterServiceGrpc.getPlanLayoutMethod(),
-                                                        PlanLayoutRequest.getDefaultInstance())
-                                                .getMovesCount()
-                                        > 0));
+                                && !cluster.plan(PlannedChange.NONE).moves().isEmpty()));
     }
 
-    private static GetLayoutResponse layout(Client client) throws CallFailed {
-        return client.read(ClusterServiceGrpc.getGetLayoutMethod(), GetLayoutRequest.getDefaultInstance());
+    private MoveControl control() {
+        return switch (action) {
+            case null -> MoveControl.KEEP;
+            case PAUSE -> MoveControl.PAUSE;
+            case RESUME -> MoveControl.RESUME;
+            case ABORT -> MoveControl.ABORT;
+        };
     }
 
-    private ControlMovesRequest request() {
-        ControlMovesRequest.Builder request = ControlMovesRequest.newBuilder().setAbort(action == Action.ABORT);
-        if (action == Action.PAUSE || action == Action.RESUME) {
-            request.setPaused(action == Action.PAUSE);
-        }
-        if (megabytes != null) {
-            request.setBytesPerSecond(megabytes * MEGA);
-        }
-        return request.build();
-    }
-
-    private void say(ControlMovesResponse response) {
+    private void say(MoveControl.Result result) {
         if (action == Action.ABORT) {
             console.say(
-                    response.getAborted() == 0
+                    result.aborted() == 0
                             ? "There was no move to abort."
                             : DisplayText.count(
-                                    response.getAborted(),
+                                    result.aborted(),
                                     "partition stays where it was.",
                                     "partitions stay where they were."));
         }
     }
 
-    private void show(Client client, GetLayoutResponse layout) throws CallFailed {
-        int moving = new MovesReport(layout.getPartitionsList()).partitions();
+    private void show(ClusterAdmin cluster, PartitionLayout layout) {
+        int moving = layout.moving().size();
         switch (output.form()) {
             case RAW -> console.out().println(moving);
             case JSON -> {
-                Map<String, Object> json = new LinkedHashMap<>();
-                json.put("partitions", moving);
-                json.putAll(new MovesStatus(client, ClusterSurvey.of(client), layout).json());
-                json.put("paused", layout.getMoves().getPaused());
-                json.put("bytesPerSecond", layout.getMoves().getBytesPerSecond());
-                console.out().println(Json.of((Object) json));
+                Fields json = new MovesStatus(cluster.moves(layout))
+                        .addTo(new Fields().with("partitions", moving))
+                        .with("paused", layout.isPaused())
+                        .with("bytesPerSecond", layout.bytesPerSecond());
+                console.out().println(Json.of(json));
             }
             case TABLE -> {
                 if (moving == 0) {
                     console.out().println("No partition moves.");
                 }
-                new MovesStatus(client, ClusterSurvey.of(client), layout).printTo(console.out());
+                new MovesStatus(cluster.moves(layout)).printTo(console.out());
             }
         }
         console.out().flush();

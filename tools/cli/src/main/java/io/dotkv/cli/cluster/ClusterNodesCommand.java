@@ -8,15 +8,12 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.cluster.v1.Addresses;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.GetClusterRequest;
-import io.dotkv.proto.cluster.v1.GetClusterResponse;
-import io.dotkv.proto.cluster.v1.Health;
-import io.dotkv.proto.cluster.v1.Member;
-import io.dotkv.proto.cluster.v1.WatchRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterInfo;
+import io.dotkv.client.admin.cluster.ClusterListener;
+import io.dotkv.client.admin.cluster.DepartedNode;
+import io.dotkv.client.admin.cluster.MemberInfo;
+import io.dotkv.client.call.DotKvException;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -26,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -60,63 +58,42 @@ final class ClusterNodesCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        try (Client client = options.openClient()) {
+    public Integer call() {
+        try (DotKv db = options.open()) {
             if (watch) {
-                return watch(client);
+                db.admin().cluster().watch(new ChangePrinter());
+                return ExitCode.OK;
             }
-            GetClusterResponse cluster =
-                    client.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance());
+            ClusterInfo cluster = db.admin().cluster().info();
             switch (output.form()) {
-                case JSON -> console.out().println(Json.of(cluster));
+                case JSON -> console.out().println(Json.lines(ClusterJson.of(cluster)));
                 case RAW ->
-                    cluster.getMembersList()
+                    cluster.members()
                             .forEach(member -> console.out()
-                                    .println(member.getNode() + "\t" + health(member) + "\t" + addresses(member)));
+                                    .println(member.node() + "\t" + health(member) + "\t" + addresses(member)));
                 case TABLE -> table(cluster);
             }
         }
         return ExitCode.OK;
     }
 
-    private int watch(Client client) throws CallFailed {
-        NodeChanges changes = new NodeChanges();
-        Optional<CallFailed> broken;
-        do {
-            broken = client.follow(ClusterServiceGrpc.getWatchMethod(), WatchRequest.getDefaultInstance(), seen -> {
-                GetClusterResponse cluster = seen.getCluster();
-                if (changes.isFirst() && output.form() == Output.TABLE) {
-                    table(cluster);
-                }
-                changes.in(cluster).forEach(this::changed);
-                if (output.form() == Output.TABLE) {
-                    changes.moving(cluster).ifPresent(moving -> console.out().println(time() + "  " + moving));
-                }
-                console.out().flush();
-                return true;
-            });
-            broken.ifPresent(why -> console.say(why.sentence() + " Following the next one."));
-        } while (broken.isPresent());
-        return ExitCode.OK;
-    }
-
-    private void changed(Member member) {
+    private void print(MemberInfo member) {
         switch (output.form()) {
-            case JSON -> console.out().println(Json.lineOf(member));
+            case JSON -> console.out().println(Json.of(ClusterJson.of(member)));
             case RAW ->
                 console.out()
                         .println(String.join(
                                 "\t",
-                                member.getNode(),
+                                member.node(),
                                 health(member),
                                 addresses(member),
-                                member.getNoticedBy(),
-                                member.getReason()));
+                                member.noticedBy(),
+                                member.reason()));
             case TABLE ->
                 console.out()
                         .println(time() + "  "
-                                + member.getNode() + " is " + health(member) + ": " + why(member) + "; incarnation "
-                                + member.getIncarnation());
+                                + member.node() + " is " + health(member) + ": " + why(member) + "; incarnation "
+                                + member.incarnation());
         }
     }
 
@@ -124,40 +101,45 @@ final class ClusterNodesCommand extends ConsoleCommand {
         return TIME.format(LocalTime.now(ZoneId.systemDefault()));
     }
 
-    private void table(GetClusterResponse cluster) {
-        boolean hasRoles = cluster.getMembersList().stream()
-                .anyMatch(member -> !member.getZone().isEmpty() || (member.hasCapacity() && member.getCapacity() != 1));
+    private void table(ClusterInfo cluster) {
+        boolean hasRoles = cluster.members().stream()
+                .anyMatch(
+                        member -> !member.zone().isEmpty() || member.capacity().orElse(1) != 1);
         Table table = new Table();
         row(table, hasRoles, "ZONE", "CAPACITY", "NODE", "NUMBER", "HEALTH", "FOR", "PARTITIONS", "ADDRESS", "WHY");
-        for (Member member : cluster.getMembersList()) {
+        for (MemberInfo member : cluster.members()) {
             row(
                     table,
                     hasRoles,
-                    member.getZone().isEmpty() ? "-" : member.getZone(),
-                    member.hasCapacity() ? Integer.toString(member.getCapacity()) : "-",
-                    member.getNode(),
-                    member.hasNumber() ? Integer.toString(member.getNumber()) : "-",
-                    health(member) + (member.getLeaving() ? ", leaves" : ""),
-                    member.hasSinceMillis() ? DisplayText.span(member.getSinceMillis()) : "-",
-                    member.hasPartitions() ? Integer.toString(member.getPartitions()) : "-",
+                    member.zone().isEmpty() ? "-" : member.zone(),
+                    text(member.capacity()),
+                    member.node(),
+                    text(member.number()),
+                    health(member) + (member.isLeaving() ? ", leaves" : ""),
+                    DisplayText.span(member.since().toMillis()),
+                    Integer.toString(member.partitions()),
                     addresses(member),
                     why(member));
         }
-        DepartedNodesReport.of(List.of(cluster))
-                .forEach((node, gone) -> row(
+        DepartedNode.in(List.of(cluster))
+                .forEach(gone -> row(
                         table,
                         hasRoles,
                         "-",
                         "-",
-                        node,
-                        Integer.toString(gone.getNumber()),
+                        gone.node(),
+                        Integer.toString(gone.number()),
                         DepartedNodesReport.words(gone),
                         "-",
                         DepartedNodesReport.places(gone),
                         "-",
                         "must not be restarted with its old data"));
         table.printTo(console.out());
-        console.say("as " + cluster.getAnsweredBy() + " sees it.");
+        console.say("as " + cluster.answeredBy() + " sees it.");
+    }
+
+    private static String text(OptionalInt number) {
+        return number.isPresent() ? Integer.toString(number.getAsInt()) : "-";
     }
 
     /** Zone and capacity stand after the number of partitions, if any member has one that is not the default. */
@@ -170,23 +152,23 @@ final class ClusterNodesCommand extends ConsoleCommand {
     }
 
     /** A node that was stopped in order is "stopped", so that nobody takes it for one that has left for good. */
-    static String health(Member member) {
-        return member.getHealth() == Health.LEFT
+    private static String health(MemberInfo member) {
+        return member.health() == MemberInfo.Health.LEFT
                 ? "stopped"
-                : member.getHealth().name().toLowerCase(Locale.ROOT);
+                : member.health().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String why(Member member) {
-        return member.getReason().isEmpty() || member.getNoticedBy().isEmpty()
-                ? member.getReason()
-                : member.getReason() + " (noticed by " + member.getNoticedBy() + ")";
+    private static String why(MemberInfo member) {
+        return member.reason().isEmpty() || member.noticedBy().isEmpty()
+                ? member.reason()
+                : member.reason() + " (noticed by " + member.noticedBy() + ")";
     }
 
     /** One address when all layers share it. */
-    private static String addresses(Member member) {
-        Addresses at = member.getAddresses();
+    private static String addresses(MemberInfo member) {
+        MemberInfo.Addresses at = member.addresses();
         Set<String> distinct = new LinkedHashSet<>();
-        for (String address : new String[] {at.getReplication(), at.getCluster(), at.getGossip(), at.getStorage()}) {
+        for (String address : new String[] {at.replication(), at.cluster(), at.gossip(), at.storage()}) {
             if (!address.isEmpty()) {
                 distinct.add(address);
             }
@@ -194,31 +176,37 @@ final class ClusterNodesCommand extends ConsoleCommand {
         return String.join(" ", distinct);
     }
 
-    /** The differences between two successive views of the cluster. One thread. */
-    private static final class NodeChanges {
-        private final Map<String, Member> known = new TreeMap<>();
+    /** Prints the differences between successive views of the cluster. The members of the first view are no change. */
+    private final class ChangePrinter implements ClusterListener {
+        private final Map<String, MemberInfo> known = new TreeMap<>();
         private String moves = "";
-        private boolean first = true;
+        private boolean isFirst = true;
 
-        /** Whether no view has been looked at yet. */
-        boolean isFirst() {
-            return first;
+        @Override
+        public boolean changed(ClusterInfo cluster) {
+            if (!isFirst) {
+                cluster.members().stream().filter(this::isDifferent).forEach(ClusterNodesCommand.this::print);
+            } else if (output.form() == Output.TABLE) {
+                table(cluster);
+            }
+            isFirst = false;
+            cluster.members().forEach(member -> known.put(member.node(), member));
+            if (output.form() == Output.TABLE) {
+                moving(cluster).ifPresent(moving -> console.out().println(time() + "  " + moving));
+            }
+            console.out().flush();
+            return true;
         }
 
-        /** The members that are new or different; those of the first view are no change. */
-        List<Member> in(GetClusterResponse view) {
-            List<Member> changed =
-                    view.getMembersList().stream().filter(this::isDifferent).toList();
-            view.getMembersList().forEach(member -> known.put(member.getNode(), member));
-            boolean wasFirst = first;
-            first = false;
-            return wasFirst ? List.of() : changed;
+        @Override
+        public void interrupted(DotKvException why) {
+            console.say(why.getMessage() + " Following the next one.");
         }
 
         /** How many partitions move, if that is different from before. */
-        Optional<String> moving(GetClusterResponse view) {
-            int joining = view.getPartitionsJoining();
-            int leaving = view.getPartitionsLeaving();
+        private Optional<String> moving(ClusterInfo view) {
+            int joining = view.partitions().map(ClusterInfo.Partitions::joining).orElse(0);
+            int leaving = view.partitions().map(ClusterInfo.Partitions::leaving).orElse(0);
             String now = joining + leaving == 0
                     ? moves.isEmpty() ? "" : "no partition moves"
                     : DisplayText.count(joining + leaving, "partition moves", "partitions move") + ": " + joining
@@ -228,12 +216,12 @@ final class ClusterNodesCommand extends ConsoleCommand {
             return isNew ? Optional.of(now) : Optional.empty();
         }
 
-        private boolean isDifferent(Member member) {
-            Member before = known.get(member.getNode());
+        private boolean isDifferent(MemberInfo member) {
+            MemberInfo before = known.get(member.node());
             return before == null
-                    || before.getHealth() != member.getHealth()
-                    || before.getIncarnation() != member.getIncarnation()
-                    || !before.getAddresses().equals(member.getAddresses());
+                    || before.health() != member.health()
+                    || before.incarnation() != member.incarnation()
+                    || !before.addresses().equals(member.addresses());
         }
     }
 }

@@ -6,18 +6,15 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
-import io.dotkv.proto.cluster.v1.PlanLayoutResponse;
-import java.util.List;
-import java.util.Map;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.MovePlan;
+import io.dotkv.client.admin.cluster.PlannedChange;
+import java.io.PrintStream;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,7 +78,7 @@ final class ClusterPlanCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(
                 Stream.of(join, set, replace, removeZone, leave, remove, replicas)
                                 .filter(Objects::nonNull)
@@ -94,79 +91,83 @@ final class ClusterPlanCommand extends ConsoleCommand {
         if (replicas != null) {
             ClusterReplicasCommand.check(replicas);
         }
-        try (Client client = options.openClient()) {
-            PlanLayoutResponse plan = client.read(ClusterServiceGrpc.getPlanLayoutMethod(), request());
-            List<CopyPlan> copies = CopyPlan.of(plan, StorageSurvey.ask(ClusterSurvey.of(client)));
-            long seconds = copies.stream()
-                    .mapToLong(copy -> copy.seconds(plan.getSettings().getBytesPerSecond()))
-                    .max()
-                    .orElse(0);
+        try (DotKv db = options.open()) {
+            Optional<PlannedChange> change = change();
+            MovePlan plan = db.admin().cluster().plan(change.orElse(PlannedChange.NONE));
             switch (output.form()) {
-                case JSON -> {
-                    Map<String, Object> json =
-                            Json.fields(plan, "version moves replicas wantedReplicas safe reason plan");
-                    json.put("copies", copies.stream().map(CopyPlan::json).toList());
-                    json.put("estimatedSeconds", seconds);
-                    console.out().println(Json.of((Object) json));
-                }
+                case JSON -> console.out().println(Json.of(json(plan)));
                 case RAW ->
-                    plan.getMovesList()
+                    plan.moves()
                             .forEach(move -> console.out()
-                                    .println(move.getPartition() + "\t"
-                                            + String.join(",", move.getPreviousList()) + "\t"
-                                            + String.join(",", move.getNextList())));
-                case TABLE -> table(plan, copies, seconds);
+                                    .println(move.number() + "\t" + String.join(",", move.previous()) + "\t"
+                                            + String.join(",", move.next())));
+                case TABLE -> {
+                    table(plan);
+                    if (!plan.id().isEmpty() && change.isEmpty()) {
+                        console.say("\"dotkv cluster rebalance --plan " + plan.id() + "\" does exactly this.");
+                    }
+                }
             }
-            return plan.getSafe() && copies.stream().allMatch(CopyPlan::fits) ? ExitCode.OK : ExitCode.REFUSED;
+            return plan.isSafe() && plan.fits() ? ExitCode.OK : ExitCode.REFUSED;
         }
     }
 
-    private PlanLayoutRequest request() {
-        PlanLayoutRequest.Builder request = PlanLayoutRequest.newBuilder();
-        if (join != null) {
-            request.setJoin(role.of(join));
-        } else if (set != null) {
-            request.setUpdate(role.of(set));
-        } else if (replace != null) {
-            int sign = replace.indexOf('=');
-            request.getReplaceBuilder().setNode(replace.substring(0, sign)).setBy(replace.substring(sign + 1));
-        } else if (removeZone != null) {
-            request.setRemoveZone(removeZone);
-        } else if (leave != null) {
-            request.setLeave(leave);
-        } else if (remove != null) {
-            request.setRemove(remove);
-        } else if (replicas != null) {
-            request.setReplicas(replicas);
-        }
-        return request.build();
+    private Optional<PlannedChange> change() {
+        return Optional.ofNullable(join)
+                .map(node -> PlannedChange.join(node, role.get()))
+                .or(() -> Optional.ofNullable(set).map(node -> PlannedChange.update(node, role.get())))
+                .or(() -> Optional.ofNullable(replace)
+                        .map(both -> both.split("=", -1))
+                        .map(names -> PlannedChange.replace(names[0], names[1])))
+                .or(() -> Optional.ofNullable(removeZone).map(PlannedChange::removeZone))
+                .or(() -> Optional.ofNullable(leave).map(PlannedChange::leave))
+                .or(() -> Optional.ofNullable(remove).map(PlannedChange::remove))
+                .or(() -> Optional.ofNullable(replicas).map(PlannedChange::setReplicas));
     }
 
-    private void table(PlanLayoutResponse plan, List<CopyPlan> copied, long seconds) {
-        MovesReport moves = new MovesReport(plan.getMovesList());
-        if (moves.partitions() == 0) {
-            console.out().println("No partition would move.");
+    private static Fields json(MovePlan plan) {
+        return new Fields()
+                .with("version", plan.layoutVersion())
+                .with("moves", plan.moves().stream().map(ClusterJson::of).toList())
+                .with("replicas", plan.replicas())
+                .with("wantedReplicas", plan.wantedReplicas())
+                .with("safe", plan.isSafe())
+                .with("reason", plan.reason())
+                .with("plan", plan.id())
+                .with(
+                        "copies",
+                        plan.copies().stream().map(ClusterPlanCommand::json).toList())
+                .with("estimatedSeconds", plan.estimate().toSeconds());
+    }
+
+    private static Fields json(MovePlan.Copy copy) {
+        return new Fields()
+                .with("node", copy.node())
+                .with("keys", copy.keys())
+                .with("bytes", copy.bytes())
+                .with("fits", copy.fits());
+    }
+
+    private void table(MovePlan plan) {
+        PrintStream out = console.out();
+        if (plan.moves().isEmpty()) {
+            out.println("No partition would move.");
         } else {
-            moves.table().printTo(console.out());
-            console.out().println();
-            console.out().println(DisplayText.count(moves.partitions(), "partition", "partitions") + " would move.");
-            copied.forEach(data -> console.out().println(data.sentence()));
-            if (seconds > 0) {
-                console.out()
-                        .println("This takes about " + DisplayText.span(TimeUnit.SECONDS.toMillis(seconds))
+            new MovesReport(plan.moves()).table().printTo(out);
+            out.println();
+            out.println(DisplayText.count(plan.moves().size(), "partition", "partitions") + " would move.");
+            plan.copies().forEach(copy -> out.println(MovesReport.sentence(copy)));
+            if (plan.estimate().isPositive()) {
+                out.println(
+                        "This takes about " + DisplayText.span(plan.estimate().toMillis())
                                 + " in an idle cluster, and several times as long in a busy one.");
             }
         }
-        console.out()
-                .println("Each partition then has " + plan.getReplicas() + " of " + plan.getWantedReplicas()
-                        + (plan.getWantedReplicas() == 1 ? " replica." : " replicas."));
-        console.out()
-                .println(
-                        plan.getSafe()
-                                ? "Safe: no acknowledged write is lost, and requests continue."
-                                : "Not safe: " + plan.getReason() + ".");
-        if (!plan.getPlan().isEmpty() && request().getChangeCase() == PlanLayoutRequest.ChangeCase.CHANGE_NOT_SET) {
-            console.say("\"dotkv cluster rebalance --plan " + plan.getPlan() + "\" does exactly this.");
-        }
+        out.println("Each partition then has " + plan.replicas() + " of " + plan.wantedReplicas()
+                + (plan.wantedReplicas() == 1 ? " replica." : " replicas."));
+        out.println(
+                plan.isSafe()
+                        ? "Safe: no acknowledged write is lost, and requests continue."
+                        : "Not safe: " + plan.reason() + ".");
     }
 }

@@ -4,13 +4,10 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.PlanLayoutRequest;
-import io.dotkv.proto.cluster.v1.PlanLayoutResponse;
-import io.dotkv.proto.cluster.v1.RebalanceRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterAdmin;
+import io.dotkv.client.admin.cluster.MovePlan;
+import io.dotkv.client.admin.cluster.PlannedChange;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,17 +37,15 @@ final class ClusterRebalanceCommand extends WriteCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        try (Client client = options.openClient()) {
-            List<String> objections = force ? List.of() : objections(client);
+    public Integer call() {
+        try (DotKv db = options.open()) {
+            ClusterAdmin cluster = db.admin().cluster();
+            List<String> objections = force ? List.of() : objections(cluster.plan(PlannedChange.NONE));
             if (!objections.isEmpty()) {
                 console.say(String.join(" ", objections) + " Nothing moves; --force overrides this.");
                 return ExitCode.REFUSED;
             }
-            int partitions = client.write(
-                            ClusterServiceGrpc.getRebalanceMethod(),
-                            RebalanceRequest.newBuilder().setPlan(plan).build())
-                    .getPartitions();
+            int partitions = cluster.rebalance(plan);
             console.say(
                     partitions == 0
                             ? "The layout fits the nodes: no partition moves."
@@ -60,14 +55,7 @@ final class ClusterRebalanceCommand extends WriteCommand {
         return ExitCode.OK;
     }
 
-    private static List<String> objections(Client client) throws CallFailed {
-        PlanLayoutResponse planned =
-                client.read(ClusterServiceGrpc.getPlanLayoutMethod(), PlanLayoutRequest.getDefaultInstance());
-        return planned.getReason().isEmpty()
-                ? CopyPlan.of(planned, StorageSurvey.ask(ClusterSurvey.of(client))).stream()
-                        .filter(copy -> !copy.fits())
-                        .map(CopyPlan::sentence)
-                        .toList()
-                : List.of(planned.getReason() + ".");
+    private static List<String> objections(MovePlan planned) {
+        return planned.reason().isEmpty() ? MovesReport.lackOfSpace(planned) : List.of(planned.reason() + ".");
     }
 }

@@ -6,12 +6,9 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
-import io.dotkv.proto.cluster.v1.RemoveMemberResponse;
-import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterAdmin;
+import io.dotkv.client.admin.cluster.DepartedNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,35 +42,24 @@ final class ClusterRemoveCommand extends WriteCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(node.isEmpty() == zone.isEmpty(), "give either a NODE or --zone");
-        try (Client client = options.openClient()) {
+        try (DotKv db = options.open()) {
+            ClusterAdmin cluster = db.admin().cluster();
             if (zone.isEmpty()) {
-                say(client.write(
-                        ClusterServiceGrpc.getRemoveMemberMethod(),
-                        RemoveMemberRequest.newBuilder()
-                                .setNode(node)
-                                .setForce(force)
-                                .build()));
+                say(force ? cluster.forceRemove(node) : cluster.remove(node));
             } else {
-                client.write(
-                                ClusterServiceGrpc.getRemoveZoneMethod(),
-                                RemoveZoneRequest.newBuilder()
-                                        .setZone(zone)
-                                        .setForce(force)
-                                        .build())
-                        .getRemovedList()
-                        .forEach(this::say);
+                (force ? cluster.forceRemoveZone(zone) : cluster.removeZone(zone)).forEach(this::say);
             }
         }
         return ExitCode.OK;
     }
 
-    private void say(RemoveMemberResponse removed) {
-        console.say(removed.getNode() + " (number " + removed.getNumber() + ") was removed permanently. "
-                + (removed.getPartitions() == 0
+    private void say(DepartedNode removed) {
+        console.say(removed.node() + " (number " + removed.number() + ") was removed permanently. "
+                + (removed.partitions() == 0
                         ? "It held no partitions."
-                        : "Its " + DisplayText.count(removed.getPartitions(), "partition gets", "partitions get")
+                        : "Its " + DisplayText.count(removed.partitions(), "partition gets", "partitions get")
                                 + " new replicas on other nodes, if there are enough. \"dotkv cluster status\" "
                                 + "shows the progress."));
     }

@@ -6,11 +6,8 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.SetReplicasRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -31,15 +28,10 @@ final class ClusterReplicasCommand extends WriteCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         check(replicas);
-        try (Client client = options.openClient()) {
-            int partitions = client.write(
-                            ClusterServiceGrpc.getSetReplicasMethod(),
-                            SetReplicasRequest.newBuilder()
-                                    .setReplicas(replicas)
-                                    .build())
-                    .getPartitions();
+        try (DotKv db = options.open()) {
+            int partitions = db.admin().cluster().setReplicas(replicas);
             console.say("Each partition is to have " + DisplayText.count(replicas, "replica", "replicas") + ". "
                     + (partitions == 0
                             ? "No partition has to change now."

@@ -6,10 +6,8 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.UpdateMemberRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.MemberOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,13 +30,11 @@ final class ClusterSetCommand extends WriteCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(!role.isGiven(), "nothing to change: give --zone or --capacity");
-        UpdateMemberRequest request =
-                UpdateMemberRequest.newBuilder().setMember(role.of(node)).build();
-        try (Client client = options.openClient()) {
-            int partitions = client.write(ClusterServiceGrpc.getUpdateMemberMethod(), request)
-                    .getPartitions();
+        MemberOptions changed = role.get();
+        try (DotKv db = options.open()) {
+            int partitions = db.admin().cluster().update(node, changed);
             console.say(node + " is changed. "
                     + (partitions == 0
                             ? "No partition has to move."

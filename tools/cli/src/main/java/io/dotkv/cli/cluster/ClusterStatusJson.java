@@ -1,124 +1,131 @@
 package io.dotkv.cli.cluster;
 
-import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.security.SecurityReport;
-import io.dotkv.client.internal.NodeReport;
-import io.dotkv.proto.cluster.v1.GetClusterResponse;
-import io.dotkv.proto.cluster.v1.GetLayoutResponse;
-import io.dotkv.proto.storage.v1.DescribeResponse;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import io.dotkv.client.admin.cluster.ClusterStatus;
+import io.dotkv.client.admin.cluster.NodeLag;
+import io.dotkv.client.admin.cluster.NodeReport;
+import io.dotkv.client.admin.cluster.PartitionLayout;
+import io.dotkv.client.admin.cluster.StorageReport;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /** Formats the status of a cluster as JSON. */
 final class ClusterStatusJson {
     private ClusterStatusJson() {}
 
-    /**
-     * The whole status.
-     *
-     * @param availability what the cluster can serve; empty when none has formed
-     */
-    static Map<String, Object> of(
-            ClusterSnapshot seen,
-            Map<String, NodeLag> lags,
-            String verdict,
-            Optional<Availability> availability,
-            SingleCopies copies) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("serves", availability.map(Availability::serves).orElse(false));
-        json.put("verdict", verdict);
-        json.put("whole", availability.map(Availability::isWhole).orElse(false));
-        json.put("partitionsWithOneCopy", copies.partitions());
-        json.put("mixed", NodeFormats.of(seen.members()).isMixed());
-        lags.values().stream()
-                .flatMap(lag -> lag.ageMillis().stream())
-                .max(Comparator.naturalOrder())
-                .ifPresent(age -> json.put("oldestMissingMillis", age));
-        json.put(
-                "nodes",
-                seen.members().stream().map(report -> node(report, seen, lags)).toList());
-        json.putAll(seen.moves().json());
-        json.put("security", seen.security().json());
-        json.put(
-                "mismatches",
-                TakenAddresses.of(seen.members(), seen.views()).mismatches().stream()
-                        .map(each -> Json.fields(each, "address node foundNode foundClusterId"))
-                        .toList());
-        json.put("movesPaused", seen.layout().getMoves().getPaused());
-        json.put(
-                "departed",
-                DepartedNodesReport.of(seen.views()).values().stream()
-                        .map(gone -> Json.fields(gone, "node number how partitions"))
-                        .toList());
-        return json;
+    static Fields of(ClusterStatus status, String verdict, SecurityReport security) {
+        PartitionLayout layout = status.moves().layout();
+        Fields json = new Fields()
+                .with("serves", status.serves())
+                .with("verdict", verdict)
+                .with("whole", status.isWhole())
+                .with(
+                        "partitionsWithOneCopy",
+                        status.availability()
+                                .map(all -> all.singleCopies().partitions())
+                                .orElse(0))
+                .with("mixed", status.isMixed())
+                .with(
+                        "oldestMissingMillis",
+                        LagReport.oldest(status.nodes())
+                                .map(oldest -> oldest.getValue().toMillis()))
+                .with(
+                        "nodes",
+                        status.nodes().stream().map(node -> node(node, layout)).toList());
+        return new MovesStatus(status.moves())
+                .addTo(json)
+                .with("security", security.json())
+                .with(
+                        "mismatches",
+                        status.mismatches().stream().map(ClusterJson::of).toList())
+                .with("movesPaused", layout.isPaused())
+                .with(
+                        "departed",
+                        status.departed().stream().map(ClusterJson::of).toList());
     }
 
-    private static Map<String, Object> node(NodeReport report, ClusterSnapshot seen, Map<String, NodeLag> lags) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", report.node());
-        json.put("up", report.isUp(seen.views()));
-        json.put("answered", report.own().isPresent());
-        json.put("at", report.at());
-        json.put("placed", seen.isPlaced(report.node()));
-        NodeLag lag = lags.get(report.node());
-        if (lag != null) {
-            json.put("lacks", lag(lag));
-        }
-        report.storage().ifPresent(storage -> json.putAll(storage(storage)));
-        return json;
+    private static Fields node(NodeReport node, PartitionLayout layout) {
+        Fields json = new Fields()
+                .with("node", node.node())
+                .with("up", node.isUp())
+                .with("answered", node.view().isPresent())
+                .with("at", node.address())
+                .with("placed", layout.places(node.node()))
+                .with("lacks", node.lag().map(ClusterStatusJson::lag));
+        return node.storage().map(storage -> withStorage(json, storage)).orElse(json);
     }
 
-    private static Map<String, Object> lag(NodeLag lag) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("events", lag.events());
-        json.put("partitions", lag.partitions());
-        lag.ageMillis().ifPresent(age -> json.put("oldestMillis", age));
-        json.put("known", lag.unknownMillis().isEmpty());
-        lag.unknownMillis().filter(millis -> millis >= 0).ifPresent(millis -> json.put("notKnownForMillis", millis));
-        return json;
+    private static Fields lag(NodeLag lag) {
+        return new Fields()
+                .with("events", lag.events())
+                .with("partitions", lag.partitions())
+                .with("oldestMillis", lag.oldest().map(Duration::toMillis))
+                .with("known", lag.isKnown())
+                .with("notKnownForMillis", lag.unknownSince().map(Duration::toMillis));
     }
 
-    private static Map<String, Object> storage(DescribeResponse storage) {
-        Map<String, Object> json = Json.fields(
-                storage,
-                "version settings boot partitions partitionsNotVoting diskBytes engine durability conflicts mostSiblings"
-                        + " siblingsRefused keysEstimate hints hintBytes");
-        json.put("format", NodeFormats.formatOf(storage));
-        json.put("coordinates", storage.getBoot() > 0);
-        json.put("settings", new TreeMap<>(storage.getSettingsMap()));
-        json.putAll(Json.fields(storage.getHealth(), "possibleLoss rowsDamaged rowsMended"));
-        json.put("filesAreRebuiltAtStart", storage.getHealth().getIsRebuiltAtStart());
-        if (storage.hasLoad()) {
-            json.put("load", storage.getLoad());
-        }
-        if (storage.getMemory().getLimitBytes() > 0) {
-            json.put("memory", storage.getMemory());
-        }
-        return json;
+    private static Fields withStorage(Fields json, StorageReport storage) {
+        StorageReport.Contents held = storage.contents();
+        List<Fields> hints = new ArrayList<>();
+        held.hints()
+                .forEach((number, count) ->
+                        hints.add(new Fields().with("nodeNumber", number).with("count", count)));
+        return json.with("version", storage.version())
+                .with("settings", storage.settings())
+                .with("boot", storage.boot())
+                .with("partitions", held.partitions())
+                .with("partitionsNotVoting", held.partitionsNotVoting())
+                .with("diskBytes", held.diskBytes())
+                .with("engine", storage.engine())
+                .with("durability", storage.durability())
+                .with("conflicts", storage.siblings().conflicts())
+                .with("mostSiblings", storage.siblings().most())
+                .with("siblingsRefused", storage.siblings().refusedPuts())
+                .with("keysEstimate", held.keys())
+                .with("hints", hints)
+                .with("hintBytes", held.hintBytes())
+                .with("format", storage.format())
+                .with("coordinates", storage.boot() > 0)
+                .with("possibleLoss", storage.damage().possibleLoss())
+                .with("rowsDamaged", storage.damage().damagedRows())
+                .with("rowsMended", storage.damage().repairedRows())
+                .with("filesAreRebuiltAtStart", storage.damage().hasUnreadableFiles())
+                .with("load", storage.load().map(ClusterStatusJson::load))
+                .with("memory", storage.memory().map(ClusterStatusJson::memory));
     }
 
-    /**
-     * The answers of endpoints and members to a status request.
-     *
-     * @param members a report of each member
-     * @param views what each endpoint that answered knows of the cluster
-     * @param layout the layout; empty when no cluster has formed
-     */
-    record ClusterSnapshot(
-            List<NodeReport> members,
-            Collection<GetClusterResponse> views,
-            GetLayoutResponse layout,
-            MovesStatus moves,
-            SecurityReport security) {
-        /** Whether the layout places partitions on a node. */
-        boolean isPlaced(String node) {
-            return layout.getPartitionsList().stream()
-                    .anyMatch(partition -> partition.getNodesList().contains(node));
-        }
+    private static Fields load(StorageReport.Load load) {
+        return new Fields()
+                .with("requests", load.requests())
+                .with("queued", load.queued())
+                .with("freeBytes", load.freeBytes())
+                .with("transfers", load.transfers().map(ClusterStatusJson::transfers))
+                .with("room", load.room().map(ClusterStatusJson::room));
+    }
+
+    private static Fields transfers(StorageReport.Transfers copied) {
+        return new Fields()
+                .with("bytesIn", copied.bytesIn())
+                .with("partitionsIn", copied.partitionsIn())
+                .with("bytesOut", copied.bytesOut())
+                .with("partitionsOut", copied.partitionsOut());
+    }
+
+    private static Fields room(StorageReport.Room room) {
+        return new Fields()
+                .with("usedBytes", room.usedBytes())
+                .with("capacityBytes", room.capacityBytes())
+                .with("reserveBytes", room.reserveBytes());
+    }
+
+    private static Fields memory(StorageReport.Memory memory) {
+        return new Fields()
+                .with("limitBytes", memory.limitBytes())
+                .with("heapBytes", memory.heapBytes())
+                .with("blockCacheBytes", memory.blockCacheBytes())
+                .with("memtableBytes", memory.memtableBytes())
+                .with("networkBytes", memory.networkBytes());
     }
 }

@@ -3,23 +3,17 @@ package io.dotkv.cli.cluster;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
-import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ClusterInfo;
+import io.dotkv.client.admin.cluster.MemberInfo;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
-import io.dotkv.proto.cluster.v1.GetClusterResponse;
-import io.dotkv.proto.cluster.v1.Health;
-import io.dotkv.proto.cluster.v1.Member;
-import io.dotkv.proto.cluster.v1.WatchRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** Waits until a member has left. The member itself is asked while it answers, and then the others. One thread. */
 final class DepartureWatch {
-    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final Console console;
     private final int number;
@@ -33,50 +27,39 @@ final class DepartureWatch {
     }
 
     /** Returns the exit code. Fails if no member answers. */
-    int await(ClientOptions options, Endpoint leaving, GetClusterResponse before)
-            throws CallFailed, InterruptedException {
+    int await(DotKv db, Endpoint leaving, List<MemberInfo> others) {
         List<Endpoint> members = Stream.concat(
                         Stream.of(leaving),
-                        before.getMembersList().stream()
-                                .filter(member -> member.hasNumber() && member.getNumber() != number)
-                                .map(member ->
-                                        Endpoint.parse(member.getAddresses().getCluster())))
+                        others.stream()
+                                .map(member -> Endpoint.parse(member.addresses().cluster())))
                 .toList();
-        try (Client client =
-                new Client(members, options.timeout(), options.credentials().read())) {
-            while (client.follow(
-                            ClusterServiceGrpc.getWatchMethod(),
-                            WatchRequest.getDefaultInstance(),
-                            seen -> goesOn(seen.getCluster()))
-                    .isPresent()) {
-                Thread.sleep(PAUSE);
-            }
-        } catch (CallFailed failure) {
+        try {
+            db.at(members).admin().cluster().watch(this::goesOn);
+        } catch (DotKvException failure) {
             console.say("whether the node has left is not known; ask another one with \"dotkv cluster status\".");
             throw failure;
         }
         return exitCode.orElseThrow();
     }
 
-    private boolean goesOn(GetClusterResponse cluster) {
-        cluster.getDepartedList().stream()
-                .filter(departed -> departed.getNumber() == number)
-                .forEach(departed -> end(ExitCode.OK, departed.getNode() + " has left the cluster."));
-        cluster.getMembersList().stream()
-                .filter(member -> exitCode.isEmpty() && member.hasNumber() && member.getNumber() == number)
+    private boolean goesOn(ClusterInfo cluster) {
+        cluster.departed().stream()
+                .filter(departed -> departed.number() == number)
+                .forEach(departed -> end(ExitCode.OK, departed.node() + " has left the cluster."));
+        cluster.members().stream()
+                .filter(member -> exitCode.isEmpty() && member.number().equals(OptionalInt.of(number)))
                 .forEach(this::look);
         return exitCode.isEmpty();
     }
 
-    private void look(Member member) {
-        if (wasLeaving && !member.getLeaving()) {
-            end(ExitCode.REFUSED, member.getNode() + " stays: its leave was cancelled.");
+    private void look(MemberInfo member) {
+        if (wasLeaving && !member.isLeaving()) {
+            end(ExitCode.REFUSED, member.node() + " stays: its leave was cancelled.");
             return;
         }
-        wasLeaving = member.getLeaving();
-        String state =
-                member.getNode() + " holds " + DisplayText.count(member.getPartitions(), "partition", "partitions")
-                        + (member.getHealth() == Health.ALIVE ? "." : ", and does not answer.");
+        wasLeaving = member.isLeaving();
+        String state = member.node() + " holds " + DisplayText.count(member.partitions(), "partition", "partitions")
+                + (member.health() == MemberInfo.Health.ALIVE ? "." : ", and does not answer.");
         if (!state.equals(told)) {
             console.say(state);
             told = state;

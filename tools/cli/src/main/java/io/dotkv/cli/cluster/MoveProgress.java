@@ -2,114 +2,73 @@ package io.dotkv.cli.cluster;
 
 import com.google.common.base.Strings;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.proto.cluster.v1.AwaitedMember;
-import io.dotkv.proto.cluster.v1.AwaitedReason;
-import io.dotkv.proto.cluster.v1.GetLayoutResponse;
-import io.dotkv.proto.cluster.v1.MovePhase;
-import io.dotkv.proto.cluster.v1.PartitionReplicas;
+import io.dotkv.cli.format.Fields;
+import io.dotkv.client.admin.cluster.MoveStatus.Progress;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
 
-/**
- * How far a node has copied the partitions that move to it. Sizes are estimates, and so are the rate and the time that
- * is left.
- *
- * @param partitions how many partitions it still copies
- * @param copied how many bytes it has of these, and of those of the same plan that it has finished
- * @param total how many bytes they have
- * @param millis for how long it has copied the first of them
- */
-record MoveProgress(String node, int partitions, long copied, long total, long millis) {
+/** Shows how far nodes have copied the partitions that move to them. The rate and the time left are estimates. Pure. */
+final class MoveProgress {
     private static final int BAR_WIDTH = 20;
     private static final long SECOND = 1000;
 
-    /** All nodes that copy partitions, or have finished their part of the same plan, in order of name. */
-    static List<MoveProgress> of(GetLayoutResponse layout, StorageSurvey sizes) {
-        SortedMap<String, List<PartitionReplicas>> copying = MovesReport.byReceiver(
-                layout.getPartitionsList().stream().filter(partition -> partition.getPhase() == MovePhase.JOINING));
-        Set<Long> plans = new HashSet<>();
-        copying.forEach((node, moves) ->
-                moves.forEach(move -> plans.add(sizes.at(node).replicaOf(move).getMadeUnder())));
-        plans.remove(0L);
-        long millis = layout.getAwaitedList().stream()
-                .filter(awaited -> awaited.getReason() == AwaitedReason.COPIES_DATA)
-                .mapToLong(AwaitedMember::getSinceMillis)
-                .max()
-                .orElse(0);
-        sizes.byNode().keySet().forEach(node -> copying.putIfAbsent(node, List.of()));
-        List<MoveProgress> all = new ArrayList<>();
-        copying.forEach((node, moves) -> {
-            StorageSurvey.NodeSizes own = sizes.at(node);
-            long copied = own.partitions().values().stream()
-                    .filter(held -> plans.contains(held.getMadeUnder()))
-                    .mapToLong(sizes::copiedOf)
-                    .sum();
-            long left = moves.stream()
-                    .mapToLong(move ->
-                            Math.max(0, sizes.sizeOf(move) - own.replicaOf(move).getBytes()))
-                    .sum();
-            if (copied > 0 || !moves.isEmpty()) {
-                all.add(new MoveProgress(node, moves.size(), copied, copied + left, millis));
-            }
-        });
-        return all;
+    private MoveProgress() {}
+
+    /** A bar with the numbers for each node, and one for all if there are several. Paused moves have no rate. */
+    static List<String> lines(List<Progress> nodes, boolean isPaused) {
+        List<Progress> bars = new ArrayList<>(nodes);
+        if (nodes.size() > 1) {
+            bars.add(nodes.stream().reduce(MoveProgress::both).orElseThrow());
+        }
+        int width = bars.stream().mapToInt(bar -> bar.node().length()).max().orElse(0);
+        return bars.stream()
+                .map(bar -> line(bar, width, isPaused ? 0 : bar.elapsed().toMillis()))
+                .toList();
     }
 
-    /** The progress of both. */
-    MoveProgress plus(MoveProgress other) {
-        return new MoveProgress(
-                "all", partitions + other.partitions, copied + other.copied, total + other.total, millis);
+    private static Progress both(Progress one, Progress other) {
+        return new Progress(
+                "all",
+                one.partitions() + other.partitions(),
+                one.copiedBytes() + other.copiedBytes(),
+                one.totalBytes() + other.totalBytes(),
+                one.elapsed());
     }
 
-    private int percent() {
-        if (partitions == 0) {
+    private static int percent(Progress bar) {
+        if (bar.partitions() == 0) {
             return 100;
         }
-        return total == 0 ? 0 : (int) Math.min(99, 100 * copied / total);
+        return bar.totalBytes() == 0 ? 0 : (int) Math.min(99, 100 * bar.copiedBytes() / bar.totalBytes());
     }
 
-    private long bytesPerSecond() {
-        return millis == 0 ? 0 : copied * SECOND / millis;
-    }
-
-    /** Without a rate. */
-    MoveProgress paused() {
-        return new MoveProgress(node, partitions, copied, total, 0);
-    }
-
-    /** A progress bar with the numbers. */
-    String line(int nameWidth) {
-
-        String left = bytesPerSecond() < 1 || partitions == 0
+    private static String line(Progress bar, int nameWidth, long millis) {
+        long bytesPerSecond = millis == 0 ? 0 : bar.copiedBytes() * SECOND / millis;
+        String left = bytesPerSecond < 1 || bar.partitions() == 0
                 ? ""
-                : ", about " + DisplayText.span((total - copied) * SECOND / bytesPerSecond()) + " left";
+                : ", about " + DisplayText.span((bar.totalBytes() - bar.copiedBytes()) * SECOND / bytesPerSecond)
+                        + " left";
         return String.format(
                 Locale.ROOT,
                 "%s  %s%3d %%  %s of %s, %s joining, %s/s%s",
-                Strings.padEnd(node, nameWidth, ' '),
-                DisplayText.bar(BAR_WIDTH, percent(), 100),
-                percent(),
-                DisplayText.size(copied),
-                DisplayText.size(total),
-                DisplayText.count(partitions, "partition", "partitions"),
-                DisplayText.size(bytesPerSecond()),
+                Strings.padEnd(bar.node(), nameWidth, ' '),
+                DisplayText.bar(BAR_WIDTH, percent(bar), 100),
+                percent(bar),
+                DisplayText.size(bar.copiedBytes()),
+                DisplayText.size(bar.totalBytes()),
+                DisplayText.count(bar.partitions(), "partition", "partitions"),
+                DisplayText.size(bytesPerSecond),
                 left);
     }
 
     /** The same for programs. */
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", node);
-        json.put("partitions", partitions);
-        json.put("copiedBytes", copied);
-        json.put("totalBytes", total);
-        json.put("millis", millis);
-        return json;
+    static Fields json(Progress bar) {
+        return new Fields()
+                .with("node", bar.node())
+                .with("partitions", bar.partitions())
+                .with("copiedBytes", bar.copiedBytes())
+                .with("totalBytes", bar.totalBytes())
+                .with("millis", bar.elapsed().toMillis());
     }
 }

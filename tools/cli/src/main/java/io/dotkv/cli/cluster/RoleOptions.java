@@ -2,9 +2,8 @@ package io.dotkv.cli.cluster;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
+import io.dotkv.client.admin.cluster.MemberOptions;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.proto.cluster.v1.MemberSettings;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -28,14 +27,12 @@ final class RoleOptions {
         return zone != null || capacity != null;
     }
 
-    /** What they say of a node, or a usage error. */
-    MemberSettings of(String node) {
-        MemberSettings.Builder settings = MemberSettings.newBuilder().setNode(node);
-        Optional.ofNullable(zone).ifPresent(settings::setZone);
-        Optional.ofNullable(capacity).ifPresent(settings::setCapacity);
+    /** What they say, or a usage error. */
+    MemberOptions get() {
         refuse(
-                settings.getCapacity() < 0 || settings.getCapacity() > NodeId.MAX_CAPACITY,
+                capacity != null && (capacity < 0 || capacity > NodeId.MAX_CAPACITY),
                 "--capacity takes 0 to " + NodeId.MAX_CAPACITY + ", not " + capacity);
-        return settings.build();
+        MemberOptions options = zone == null ? MemberOptions.DEFAULT : MemberOptions.DEFAULT.withZone(zone);
+        return capacity == null ? options : options.withCapacity(capacity);
     }
 }

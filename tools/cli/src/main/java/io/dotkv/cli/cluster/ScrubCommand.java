@@ -5,22 +5,16 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.ScrubFinding;
-import io.dotkv.proto.replication.v1.ScrubRequest;
-import io.dotkv.proto.replication.v1.ScrubResponse;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.ScrubOptions;
+import io.dotkv.client.admin.cluster.ScrubResult;
+import io.dotkv.client.call.DotKvException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,8 +46,8 @@ public final class ScrubCommand extends ConsoleCommand {
 
     private static final int MIB = 1 << 20;
 
-    private final List<ScrubFinding> findings = new ArrayList<>();
-    private @Nullable ScrubResponse last;
+    private boolean hasBegun;
+    private int findingsSaid;
 
     @Option(
             names = {"-p", "--partition"},
@@ -77,116 +71,110 @@ public final class ScrubCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(
                 mibPerSecond < 0 || partitions.stream().anyMatch(partition -> partition < 0),
                 "--partition and --mib-per-second must not be negative");
-        ScrubRequest request = ScrubRequest.newBuilder()
-                .addAllPartitions(partitions)
-                .setBytesPerSecond((long) mibPerSecond * MIB)
-                .build();
-        Optional<CallFailed> broken;
-        try (Client client = options.openClient();
+        ScrubOptions wanted =
+                ScrubOptions.DEFAULT.withPartitions(partitions).withBytesPerSecond((long) mibPerSecond * MIB);
+        ScrubResult report;
+        try (DotKv db = options.open();
                 Progress progress = new Progress(console)) {
-            broken = client.follow(ReplicationServiceGrpc.getScrubMethod(), request, news -> heard(news, progress));
-        }
-        ScrubResponse report = last;
-        if (broken.isPresent() || report == null) {
-            console.say("the scrub was interrupted"
-                    + broken.map(why -> ": " + why.sentence()).orElse("") + ".");
-            return broken.map(why -> ExitCode.of(why.verdict())).orElse(ExitCode.INTERNAL);
+            report = db.admin().cluster().scrub(wanted, soFar -> heard(soFar, progress));
+        } catch (DotKvException failure) {
+            if (!hasBegun) {
+                throw failure;
+            }
+            console.say("the scrub was interrupted: " + failure.getMessage() + ".");
+            return ExitCode.of(failure);
         }
         show(report);
         return exitCode(report);
     }
 
-    /** Takes news; whether more is to come. */
-    private boolean heard(ScrubResponse news, Progress progress) {
-        last = news;
-        for (ScrubFinding finding : news.getFindingsList()) {
-            findings.add(finding);
-            progress.say(sentence(finding));
+    private void heard(ScrubResult soFar, Progress progress) {
+        hasBegun = true;
+        soFar.findings().stream().skip(findingsSaid).forEach(finding -> progress.say(sentence(finding)));
+        findingsSaid = soFar.findings().size();
+        if (!soFar.isOver() && progress.isDue()) {
+            progress.show(0, 0, compared(soFar));
         }
-        if (!news.getIsOver() && progress.isDue()) {
-            progress.show(0, 0, compared(news));
-        }
-        return !news.getIsOver();
     }
 
-    private static String compared(ScrubResponse report) {
+    private static String compared(ScrubResult report) {
         return String.format(
                 Locale.ROOT,
                 "%d of %d partitions, %,d rows, %,.1f MB",
-                report.getPartitionsDone(),
-                report.getPartitions(),
-                report.getRows(),
-                report.getBytes() / 1e6);
+                report.partitionsDone(),
+                report.partitions(),
+                report.rows(),
+                report.bytes() / 1e6);
     }
 
-    private static String sentence(ScrubFinding finding) {
-        return "partition " + finding.getPartition() + ": " + finding.getSentence() + ".";
+    private static String sentence(ScrubResult.Finding finding) {
+        return "partition " + finding.partition() + ": " + finding.description() + ".";
     }
 
-    private static long damageOf(ScrubResponse report) {
-        return report.getDamagedRows() + report.getUnreadable() + report.getDifferences();
-    }
-
-    private static boolean isAllMended(ScrubResponse report) {
-        return report.getUnreadable() == 0 && report.getMended() >= report.getDamagedRows() + report.getDifferences();
-    }
-
-    private static int exitCode(ScrubResponse report) {
-        if (damageOf(report) > 0) {
-            return isAllMended(report) ? ExitCode.DAMAGE_MENDED : ExitCode.DAMAGE_LEFT;
+    private static int exitCode(ScrubResult report) {
+        if (report.foundDamage()) {
+            return report.isAllRepaired() ? ExitCode.DAMAGE_MENDED : ExitCode.DAMAGE_LEFT;
         }
-        return report.getPartitionsNotCompared() > 0 ? ExitCode.UNAVAILABLE : ExitCode.OK;
+        return report.partitionsNotCompared() > 0 ? ExitCode.UNAVAILABLE : ExitCode.OK;
     }
 
-    private static String verdict(ScrubResponse report) {
-        String compared = report.getPartitionsNotCompared() == 0
+    private static String verdict(ScrubResult report) {
+        String compared = report.partitionsNotCompared() == 0
                 ? ""
-                : " " + report.getPartitionsNotCompared() + " of " + report.getPartitions()
+                : " " + report.partitionsNotCompared() + " of " + report.partitions()
                         + " partitions could not be compared completely.";
-        if (damageOf(report) == 0) {
+        if (!report.foundDamage()) {
             return "No damage was found." + compared;
         }
         return String.format(
                 Locale.ROOT,
                 "Damage was found: %,d rows fail their checksum, %,d values differ, %,d replicas have unreadable files. %s%s",
-                report.getDamagedRows(),
-                report.getDifferences(),
-                report.getUnreadable(),
-                isAllMended(report)
+                report.damagedRows(),
+                report.differences(),
+                report.unreadable(),
+                report.isAllRepaired()
                         ? "All of it was repaired."
-                        : String.format(Locale.ROOT, "%,d of it was repaired.", report.getMended()),
+                        : String.format(Locale.ROOT, "%,d of it was repaired.", report.repaired()),
                 compared);
     }
 
-    private void show(ScrubResponse report) {
+    private void show(ScrubResult report) {
         switch (output.form()) {
             case RAW -> console.out().println(verdict(report));
             case TABLE -> {
                 console.out().println(compared(report) + " compared.");
-                if (report.getUndecided() > 0) {
+                if (report.undecided() > 0) {
                     console.out()
                             .printf(
                                     Locale.ROOT,
                                     "%,d rows kept changing; the next scrub compares them again.%n",
-                                    report.getUndecided());
+                                    report.undecided());
                 }
                 console.out().println(verdict(report));
             }
             case JSON -> {
-                Map<String, Object> json = new LinkedHashMap<>();
-                json.put("verdict", verdict(report));
-                json.putAll(Json.fields(
-                        report,
-                        "partitions partitionsDone partitionsNotCompared rows bytes damagedRows unreadable differences"
-                                + " mended undecided"));
-                json.put(
-                        "findings",
-                        findings.stream().map(ScrubCommand::sentence).toList());
-                console.out().println(Json.of((Object) json));
+                Fields json = new Fields()
+                        .with("verdict", verdict(report))
+                        .with("partitions", report.partitions())
+                        .with("partitionsDone", report.partitionsDone())
+                        .with("partitionsNotCompared", report.partitionsNotCompared())
+                        .with("rows", report.rows())
+                        .with("bytes", report.bytes())
+                        .with("damagedRows", report.damagedRows())
+                        .with("unreadable", report.unreadable())
+                        .with("differences", report.differences())
+                        .with("mended", report.repaired())
+                        .with("undecided", report.undecided())
+                        .with(
+                                "findings",
+                                report.findings().stream()
+                                        .map(ScrubCommand::sentence)
+                                        .toList());
+                console.out().println(Json.of(json));
             }
         }
     }

@@ -5,20 +5,17 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.cluster.NodeReport;
+import io.dotkv.client.admin.node.NodeAdmin;
+import io.dotkv.client.admin.node.NodeConfig;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.ClusterSurvey;
-import io.dotkv.client.internal.NodeReport;
-import io.dotkv.client.internal.RetryDecision;
-import io.dotkv.proto.node.v1.GetConfigRequest;
-import io.dotkv.proto.node.v1.GetConfigResponse;
-import io.dotkv.proto.node.v1.NodeServiceGrpc;
-import io.dotkv.proto.node.v1.SetConfigRequest;
-import io.dotkv.proto.node.v1.SetConfigResponse;
-import io.dotkv.proto.node.v1.Setting;
+import io.dotkv.client.call.NotAppliedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -54,59 +51,61 @@ public final class NodeConfigCommand implements Runnable {
         private ClientOptions options = new ClientOptions();
 
         /** The settings to print. */
-        abstract GetConfigResponse ask(Client client, Endpoint node) throws CallFailed;
+        abstract NodeConfig ask(NodeAdmin node);
 
         @Override
-        public Integer call() throws CallFailed {
-            List<GetConfigResponse> answers = new ArrayList<>();
+        public Integer call() {
+            List<NodeConfig> answers = new ArrayList<>();
             int exitCode = ExitCode.OK;
-            try (Client client = options.openClient()) {
+            try (DotKv db = options.open()) {
                 if (all) {
-                    exitCode = askAll(client, answers);
+                    exitCode = askAll(db, answers);
                 } else {
-                    answers.add(ask(client, options.only("without --all, node-config is for one node")));
+                    answers.add(ask(db.admin().node(options.only("without --all, node-config is for one node"))));
                 }
             }
             print(answers);
             return exitCode;
         }
 
-        private int askAll(Client client, List<GetConfigResponse> answers) throws CallFailed {
-            ClusterSurvey survey = new ClusterSurvey(client);
-            survey.askEndpoints();
+        private int askAll(DotKv db, List<NodeConfig> answers) {
+
             int exitCode = ExitCode.OK;
-            for (NodeReport member : survey.lookAtMembers()) {
-                if (member.own().isEmpty()) {
-                    console.say(member.node() + " was skipped: it does not answer at " + member.at() + ".");
-                    exitCode = ExitCode.of(RetryDecision.NOT_APPLIED);
+            for (NodeReport member : db.admin().cluster().nodes()) {
+                if (member.view().isEmpty()) {
+                    console.say(member.node() + " was skipped: it does not answer at " + member.address() + ".");
+                    exitCode = ExitCode.UNAVAILABLE;
                     continue;
                 }
                 try {
-                    answers.add(ask(client, Endpoint.parse(member.at())));
-                } catch (CallFailed failure) {
-                    console.say(member.node() + ": " + failure.sentence());
-                    exitCode = ExitCode.of(failure.verdict());
+                    answers.add(ask(db.admin().node(Endpoint.parse(member.address()))));
+                } catch (DotKvException failure) {
+                    console.say(member.node() + ": " + failure.getMessage());
+                    exitCode = ExitCode.of(failure);
                 }
             }
             return exitCode;
         }
 
-        private void print(List<GetConfigResponse> answers) {
+        private void print(List<NodeConfig> answers) {
             switch (output.form()) {
-                case JSON -> console.out().println(Json.of(Map.of("nodes", answers)));
+                case JSON ->
+                    console.out()
+                            .println(Json.of(Map.of(
+                                    "nodes", answers.stream().map(OfNodes::json).toList())));
                 case RAW ->
-                    answers.forEach(node -> node.getSettingsList()
-                            .forEach(setting -> console.out().println(setting.getValue())));
+                    answers.forEach(node ->
+                            node.settings().forEach(setting -> console.out().println(setting.value())));
                 case TABLE -> {
                     Table table = new Table().row("NODE", "SETTING", "VALUE", "AT START", "MEANING");
-                    for (GetConfigResponse node : answers) {
-                        for (Setting setting : node.getSettingsList()) {
+                    for (NodeConfig node : answers) {
+                        for (NodeConfig.Setting setting : node.settings()) {
                             table.row(
-                                    node.getNode(),
-                                    setting.getName(),
-                                    setting.getValue(),
-                                    setting.getInitialValue(),
-                                    setting.getDescription());
+                                    node.node(),
+                                    setting.name(),
+                                    setting.value(),
+                                    setting.initialValue(),
+                                    setting.description());
                         }
                     }
                     if (!answers.isEmpty()) {
@@ -116,16 +115,25 @@ public final class NodeConfigCommand implements Runnable {
             }
         }
 
-        static GetConfigResponse only(Collection<String> names, String node, List<Setting> settings) {
-            GetConfigResponse.Builder some = GetConfigResponse.newBuilder().setNode(node);
+        private static Fields json(NodeConfig config) {
+            List<Fields> settings = config.settings().stream()
+                    .map(setting -> new Fields()
+                            .with("name", setting.name())
+                            .with("value", setting.value())
+                            .with("initialValue", setting.initialValue())
+                            .with("description", setting.description()))
+                    .toList();
+            return new Fields().with("node", config.node()).with("settings", settings);
+        }
+
+        static NodeConfig only(Collection<String> names, NodeConfig config) {
+            List<NodeConfig.Setting> some = new ArrayList<>();
             for (String name : names) {
-                some.addSettings(settings.stream()
-                        .filter(setting -> setting.getName().equals(name))
-                        .findFirst()
+                some.add(config.setting(name)
                         .orElseThrow(() -> new UsageException(
-                                node + " has no live setting '" + name + "'; omit the name to list them")));
+                                config.node() + " has no live setting '" + name + "'; omit the name to list them")));
             }
-            return some.build();
+            return new NodeConfig(config.node(), some);
         }
     }
 
@@ -135,10 +143,8 @@ public final class NodeConfigCommand implements Runnable {
         private List<String> names = new ArrayList<>();
 
         @Override
-        GetConfigResponse ask(Client client, Endpoint node) throws CallFailed {
-            GetConfigResponse config =
-                    client.readAt(node, NodeServiceGrpc.getGetConfigMethod(), GetConfigRequest.getDefaultInstance());
-            return names.isEmpty() ? config : only(names, config.getNode(), config.getSettingsList());
+        NodeConfig ask(NodeAdmin node) {
+            return names.isEmpty() ? node.config() : only(names, node.config());
         }
     }
 
@@ -154,12 +160,17 @@ public final class NodeConfigCommand implements Runnable {
         private Map<String, String> values = new LinkedHashMap<>();
 
         @Override
-        GetConfigResponse ask(Client client, Endpoint node) throws CallFailed {
-            SetConfigResponse config = client.readAt(
-                    node,
-                    NodeServiceGrpc.getSetConfigMethod(),
-                    SetConfigRequest.newBuilder().putAllValues(values).build());
-            return only(values.keySet(), config.getNode(), config.getSettingsList());
+        NodeConfig ask(NodeAdmin node) {
+            try {
+                return only(values.keySet(), node.configure(values));
+            } catch (UnknownOutcomeException silent) {
+                // The command has the exit codes of a read, since it does no harm to repeat it.
+                throw new NotAppliedException(
+                        String.valueOf(silent.getMessage()),
+                        silent.code(),
+                        silent.reason(),
+                        silent.endpoint().orElse(null));
+            }
         }
     }
 }

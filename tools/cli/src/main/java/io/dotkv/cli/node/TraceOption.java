@@ -1,7 +1,7 @@
 package io.dotkv.cli.node;
 
 import io.dotkv.cli.api.Console;
-import io.dotkv.client.internal.CallTraces;
+import io.dotkv.cli.api.TracedCalls;
 import java.util.function.IntSupplier;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,17 +25,18 @@ public final class TraceOption {
                     parsed.commandSpec().commandLine(),
                     "--trace is for commands that call a node, such as put and get");
         }
-        CallTraces traces = new CallTraces();
+        TracedCalls traces = new TracedCalls();
         try {
-            int exitCode = ScopedValue.where(CallTraces.CURRENT, traces).call(command::getAsInt);
-            if (traces.calls() == 0) {
+            int exitCode = ScopedValue.where(TracedCalls.CURRENT, traces).call(command::getAsInt);
+            if (traces.count() == 0) {
                 console.say("Nothing was traced: --trace covers single calls, and no streams or bulk loads.");
             }
             return exitCode;
         } finally {
-            traces.fetched().forEach(trace -> TracePrinter.print(trace, console));
-            if (traces.calls() > CallTraces.MAX_CALLS) {
-                console.say("Only the first " + CallTraces.MAX_CALLS + " of " + traces.calls() + " calls were traced.");
+            traces.sent().forEach(trace -> TracePrinter.print(trace, console));
+            if (traces.count() > TracedCalls.MAX_CALLS) {
+                console.say(
+                        "Only the first " + TracedCalls.MAX_CALLS + " of " + traces.count() + " calls were traced.");
             }
         }
     }

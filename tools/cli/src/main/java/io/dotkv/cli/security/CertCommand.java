@@ -3,18 +3,15 @@ package io.dotkv.cli.security;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Splitter;
-import com.google.protobuf.ByteString;
+import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.option.ClientOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Credentials;
+import io.dotkv.client.call.Retry;
 import io.dotkv.kernel.system.PrivateFiles;
-import io.dotkv.net.CertificateFolder;
 import io.dotkv.net.PemReader;
-import io.dotkv.proto.security.v1.JoinRequest;
-import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.tls.CertificateAuthority;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
@@ -25,7 +22,6 @@ import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -149,28 +145,18 @@ public final class CertCommand extends GroupCommand {
         private ClientOptions options = new ClientOptions();
 
         @Override
-        void run() throws IOException, CallFailed {
+        void run() throws IOException {
             List<String> parts =
                     Splitter.on('.').splitToList(options.credentials().token());
             refuse(parts.size() != 2, "--token-file needs the output of dotkv cluster join-token");
             String roots = new String(Base64.getUrlDecoder().decode(parts.get(1)), StandardCharsets.UTF_8);
-            TlsFiles trust = new TlsFiles(PemReader.certificates(roots, "the join token"), List.of(), Optional.empty());
+            Credentials trust = Credentials.trusting(PemReader.certificates(roots, "the join token"));
             PrivateFiles.createFolders(out);
             KeyPair key = CertificateAuthority.newKey();
-            JoinRequest request = JoinRequest.newBuilder()
-                    .setToken(parts.get(0))
-                    .setNode(node)
-                    .addAllHosts(hosts)
-                    .setPublicKey(ByteString.copyFrom(key.getPublic().getEncoded()))
-                    .build();
-            try (Client client = options.openClientWith(
-                    ChannelSecurity.of(new CertificateFolder(trust.roots(), trust.chain(), trust.key()), ""))) {
-                TlsFiles.write(
-                        out,
-                        roots,
-                        client.writeUntilKnown(SecurityServiceGrpc.getJoinMethod(), request)
-                                .getCertificate(),
-                        key.getPrivate());
+            try (DotKv db = Connection.open(options.endpoints(), options.timeout(), trust)) {
+                String certificate =
+                        db.withRetry(Retry.ROUNDS).admin().security().join(parts.get(0), node, hosts, key.getPublic());
+                TlsFiles.write(out, roots, certificate, key.getPrivate());
             }
             show(out);
         }

@@ -3,13 +3,9 @@ package io.dotkv.cli.security;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.admin.security.CertificateId;
 import io.dotkv.net.PemReader;
-import io.dotkv.proto.security.v1.CertificateId;
 import io.dotkv.tls.CertificateChain;
-import io.dotkv.tls.DeniedException;
-import io.dotkv.tls.RevocationList;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,21 +43,12 @@ final class CertificateArguments {
     }
 
     /** Refuses a malformed one as a node would. */
-    CertificateId id(Client client) throws CallFailed {
+    CertificateId id() {
         refuse((serial == null) == (file == null), "give either SERIAL or --file PATH");
         refuse(issuer != null && (file != null || issuer.isBlank()), "--issuer takes a name, and goes with SERIAL");
-        try {
-            return RevocationList.normalized(
-                    file != null
-                            ? read(file)
-                            : CertificateId.newBuilder()
-                                    .setSerial(Objects.requireNonNull(serial))
-                                    .setIssuer(Objects.requireNonNullElse(issuer, ""))
-                                    .build());
-        } catch (DeniedException invalid) {
-            throw CallFailed.ofRefusal(
-                    client.endpoints().getFirst(), invalid.reason(), String.valueOf(invalid.getMessage()));
-        }
+        return PolicyCommand.valid(() -> file != null
+                ? read(file)
+                : CertificateId.of(Objects.requireNonNull(serial), Objects.requireNonNullElse(issuer, "")));
     }
 
     private static CertificateId read(Path path) {
@@ -70,7 +57,7 @@ final class CertificateArguments {
                             Files.isDirectory(path) ? path.resolve(TlsFiles.CERTIFICATE) : path)
                     .getFirst();
             refuse(CertificateChain.isRoot(first), path + " is a root; remove it from ca.crt instead");
-            return RevocationList.idOf(first);
+            return CertificateId.of(first);
         } catch (IOException e) {
             throw new UsageException("--file: " + e.getMessage());
         }

@@ -10,7 +10,6 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
 import io.dotkv.net.CertificateName;
 import io.dotkv.net.PemReader;
 import io.dotkv.tls.TlsFiles;
@@ -32,10 +31,10 @@ abstract class CertificateFileCommand extends ConsoleCommand {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    abstract void run() throws IOException, CallFailed;
+    abstract void run() throws IOException;
 
     @Override
-    public final Integer call() throws CallFailed {
+    public final Integer call() {
         try {
             run();
             return ExitCode.OK;

@@ -2,10 +2,8 @@ package io.dotkv.cli.security;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
 import io.dotkv.net.PemReader;
-import io.dotkv.proto.security.v1.Token;
 import io.dotkv.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,13 +30,13 @@ public final class JoinTokenCommand extends PolicyCommand {
     private int uses = 1;
 
     @Override
-    void run(Client client) throws CallFailed, IOException {
+    void run(DotKv db) throws IOException {
         refuse(uses < 1, "--uses takes 1 or more");
         byte[] roots = PemReader.read(options.credentials().folder().resolve(TlsFiles.ROOTS))
                 .getBytes(StandardCharsets.UTF_8);
-        createToken(
-                client,
-                Token.newBuilder().setUses(uses).setExpiresAt(after(ttl)),
+        issue(
+                db,
+                security -> security.createJoinToken(uses, ttl),
                 "." + Base64.getUrlEncoder().withoutPadding().encodeToString(roots));
     }
 }

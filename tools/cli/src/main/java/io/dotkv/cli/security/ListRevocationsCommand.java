@@ -3,11 +3,9 @@ package io.dotkv.cli.security;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Table;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.Policy;
-import io.dotkv.proto.security.v1.Revocation;
-import io.dotkv.tls.RevocationList;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.CertificateId;
+import io.dotkv.client.admin.security.SecurityPolicy;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -24,13 +22,14 @@ import picocli.CommandLine.Command;
         })
 final class ListRevocationsCommand extends PolicyCommand {
     @Override
-    void run(Client client) throws CallFailed {
-        List<Revocation> all = new RevocationList(policy(client)).all();
+    void run(DotKv db) {
+        List<SecurityPolicy.Revocation> all = db.admin().security().policy().revocations();
         Table table = new Table().row("SERIAL", "ISSUER");
-        for (Revocation each : all) {
-            String any = each.getPresentedOnly() ? "(any; not for issuers that are only in ca.crt)" : "(any)";
-            table.row(each.getSerial(), each.getIssuer().isEmpty() ? any : DisplayText.line(each.getIssuer()));
+        for (SecurityPolicy.Revocation each : all) {
+            String any = each.isPresentedOnly() ? "(any; not for issuers that are only in ca.crt)" : "(any)";
+            CertificateId id = each.certificate();
+            table.row(id.serial(), id.issuer().isEmpty() ? any : DisplayText.line(id.issuer()));
         }
-        show(Policy.newBuilder().addAllRevocations(all), table);
+        show(SecurityJson.ofRevocations(all), table);
     }
 }

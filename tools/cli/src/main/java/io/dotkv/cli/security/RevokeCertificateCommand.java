@@ -2,11 +2,10 @@ package io.dotkv.cli.security;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.CertificateId;
-import io.dotkv.proto.security.v1.Change;
-import io.dotkv.proto.security.v1.UpdatePolicyRequest;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.CertificateId;
+import io.dotkv.client.admin.security.PolicyChange;
+import io.dotkv.client.admin.security.SecurityStatus;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,43 +23,38 @@ final class RevokeCertificateCommand extends PolicyCommand {
     private boolean force;
 
     @Override
-    void run(Client client) throws CallFailed {
-        CertificateId id = certificate.id(client);
-        SecurityReport report = SecurityReport.of(client);
+    void run(DotKv db) {
+        CertificateId id = certificate.id();
+        SecurityStatus status = db.admin().security().status();
         if (!force) {
-            protectMembers(report, id);
+            protectMembers(status, id);
         }
-        boolean isOfAnyIssuer = id.getIssuer().isEmpty();
         update(
-                client,
-                isOfAnyIssuer
+                db,
+                id.issuer().isEmpty()
                         ? "Certificates of any issuer with this serial number are refused from now on."
-                        : "The certificate " + id.getSerial() + " of " + id.getIssuer() + " is refused from now on.",
-                UpdatePolicyRequest.newBuilder()
-                        .setForce(force)
-                        .addChanges(
-                                isOfAnyIssuer
-                                        ? Change.newBuilder().setRevokeCertificate(id.getSerial())
-                                        : Change.newBuilder().setRevokeIssuedCertificate(id)));
-        if (certificate.isIssuerTyped() && !report.knowsIssuer(id.getIssuer())) {
+                        : "The certificate " + id.serial() + " of " + id.issuer() + " is refused from now on.",
+                force ? PolicyChange.forceRevokeCertificate(id) : PolicyChange.revokeCertificate(id));
+        if (certificate.isIssuerTyped()
+                && status.answers().values().stream()
+                        .flatMap(report -> report.certificateChain().stream())
+                        .noneMatch(used -> used.hasIssuer(id.issuer()))) {
             console.say("No node has a certificate of this issuer. Compare its name with that of dotkv cert show.");
         }
     }
 
-    private static void protectMembers(SecurityReport report, CertificateId id) {
-        List<String> users = report.using(id);
+    private static void protectMembers(SecurityStatus status, CertificateId id) {
+        List<String> users = status.where(report -> report.uses(id));
         refuse(
                 !users.isEmpty(),
                 String.join(", ", users) + " would be cut off: their certificate or its issuer has this serial number. "
-                        + (id.getIssuer().isEmpty()
-                                ? "If you mean that of another issuer, use --file or --issuer. "
-                                : "")
+                        + (id.issuer().isEmpty() ? "If you mean that of another issuer, use --file or --issuer. " : "")
                         + "Renew their certificates first, or add --force");
-        List<String> sharing = report.using(id.toBuilder().clearIssuer().build());
+        List<String> sharing = status.cutOffBy(id);
         refuse(
-                !sharing.isEmpty() && !report.withoutChain().isEmpty(),
+                !sharing.isEmpty(),
                 String.join(", ", sharing) + " could be cut off: their chain has this serial number too, and "
-                        + String.join(", ", report.withoutChain())
+                        + String.join(", ", status.whereNot(SecurityStatus.Report::hasChain))
                         + " may compare serial numbers alone. Upgrade and start all nodes first, or add --force");
     }
 }

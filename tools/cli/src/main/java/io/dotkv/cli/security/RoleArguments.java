@@ -5,9 +5,8 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import com.google.common.base.Strings;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.proto.security.v1.Grant;
-import io.dotkv.proto.security.v1.Role;
-import io.dotkv.proto.security.v1.User;
+import io.dotkv.client.admin.security.RoleGrant;
+import io.dotkv.client.admin.security.RoleGrant.Role;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -30,18 +29,19 @@ final class RoleArguments {
             description = "For read, write and read-write: the beginning of the keys; '' for all keys.")
     private @Nullable String prefix;
 
-    /** The user with this one grant, or a usage error. */
-    User user() {
+    String user() {
+        return user;
+    }
+
+    /** The role, or a usage error. */
+    RoleGrant grant() {
         Role named = EnumSet.range(Role.READ, Role.ADMIN).stream()
                 .filter(each -> name(each).equals(role))
                 .findFirst()
                 .orElseThrow(() -> new UsageException(
                         "ROLE is one of: admin, operate, read, write, read-write; not '" + role + "'"));
         refuse(hasPrefix(named) && prefix == null, "the role " + role + " needs a prefix; write '' for all keys");
-        return User.newBuilder()
-                .setName(user)
-                .addGrants(Grant.newBuilder().setRole(named).setPrefix(Strings.nullToEmpty(prefix)))
-                .build();
+        return new RoleGrant(named, Strings.nullToEmpty(prefix));
     }
 
     private static boolean hasPrefix(Role role) {
@@ -52,12 +52,12 @@ final class RoleArguments {
         return role.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static String text(List<Grant> grants) {
+    static String text(List<RoleGrant> grants) {
         return grants.isEmpty()
                 ? "-"
                 : grants.stream()
-                        .map(grant -> name(grant.getRole())
-                                + (hasPrefix(grant.getRole()) ? " '" + DisplayText.line(grant.getPrefix()) + "'" : ""))
+                        .map(grant -> name(grant.role())
+                                + (hasPrefix(grant.role()) ? " '" + DisplayText.line(grant.prefix()) + "'" : ""))
                         .collect(Collectors.joining(", "));
     }
 }

@@ -2,11 +2,9 @@ package io.dotkv.cli.security;
 
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.Change;
-import io.dotkv.proto.security.v1.Policy;
-import io.dotkv.proto.security.v1.User;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.PolicyChange;
+import io.dotkv.client.admin.security.SecurityPolicy;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +26,8 @@ public final class RoleCommand extends GroupCommand {
         private RoleArguments role = new RoleArguments();
 
         @Override
-        void run(Client client) throws CallFailed {
-            update(client, "The role is granted.", Change.newBuilder().setGrant(role.user()));
+        void run(DotKv db) {
+            update(db, "The role is granted.", PolicyChange.grant(role.user(), role.grant()));
         }
     }
 
@@ -39,8 +37,8 @@ public final class RoleCommand extends GroupCommand {
         private RoleArguments role = new RoleArguments();
 
         @Override
-        void run(Client client) throws CallFailed {
-            update(client, "The role is revoked.", Change.newBuilder().setRevoke(role.user()));
+        void run(DotKv db) {
+            update(db, "The role is revoked.", PolicyChange.revoke(role.user(), role.grant()));
         }
     }
 
@@ -48,12 +46,12 @@ public final class RoleCommand extends GroupCommand {
     static final class ListRolesCommand extends PolicyCommand {
 
         @Override
-        void run(Client client) throws CallFailed {
-            List<User> users = policy(client).getUsersList();
+        void run(DotKv db) {
+            List<SecurityPolicy.User> users = db.admin().security().policy().users();
             Table table = new Table().row("USER", "ROLE");
-            users.forEach(user -> user.getGrantsList()
-                    .forEach(grant -> table.row(user.getName(), RoleArguments.text(List.of(grant)))));
-            show(Policy.newBuilder().addAllUsers(users), table);
+            users.forEach(user ->
+                    user.grants().forEach(grant -> table.row(user.name(), RoleArguments.text(List.of(grant)))));
+            show(SecurityJson.ofUsers(users), table);
         }
     }
 }

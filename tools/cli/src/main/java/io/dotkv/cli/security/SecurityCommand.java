@@ -3,17 +3,8 @@ package io.dotkv.cli.security;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.Change;
-import io.dotkv.proto.security.v1.Grant;
-import io.dotkv.proto.security.v1.Role;
-import io.dotkv.proto.security.v1.SecurityServiceGrpc;
-import io.dotkv.proto.security.v1.Token;
-import io.dotkv.proto.security.v1.User;
-import io.dotkv.proto.security.v1.WhoAmIRequest;
-import io.dotkv.proto.security.v1.WhoAmIResponse;
-import java.util.List;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.CallerInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -40,25 +31,8 @@ public final class SecurityCommand extends GroupCommand {
         private String admin = "admin";
 
         @Override
-        void run(Client client) throws CallFailed {
-            List<String> unready = SecurityReport.of(client).withoutCertificate();
-            if (!unready.isEmpty()) {
-                throw CallFailed.ofRefusal(
-                        client.endpoints().getFirst(),
-                        "NOT_READY",
-                        "Nothing was changed: all nodes must answer and run with --certs, and these do not: "
-                                + String.join(", ", unready) + ".");
-            }
-            createToken(
-                    client,
-                    Token.newBuilder().setUser(admin),
-                    "",
-                    Change.newBuilder().setCreateUser(admin),
-                    Change.newBuilder()
-                            .setGrant(User.newBuilder()
-                                    .setName(admin)
-                                    .addGrants(Grant.newBuilder().setRole(Role.ADMIN))),
-                    Change.newBuilder().setEnable(true));
+        void run(DotKv db) {
+            issue(db, security -> security.enable(admin), "");
             console.say("Security is enabled, and " + admin + " is an admin.");
         }
     }
@@ -69,10 +43,10 @@ public final class SecurityCommand extends GroupCommand {
     static final class SecurityStatusCommand extends PolicyCommand {
 
         @Override
-        void run(Client client) throws CallFailed {
-            SecurityReport report = SecurityReport.of(client);
+        void run(DotKv db) {
+            SecurityReport report = new SecurityReport(db.admin().security().status());
             if (isJson()) {
-                console.out().println(Json.of((Object) report.json()));
+                console.out().println(Json.of(report.json()));
             } else {
                 report.table().printTo(console.out());
                 report.warnings().forEach(console.out()::println);
@@ -84,14 +58,11 @@ public final class SecurityCommand extends GroupCommand {
     static final class WhoAmICommand extends PolicyCommand {
 
         @Override
-        void run(Client client) throws CallFailed {
-            WhoAmIResponse caller =
-                    client.read(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+        void run(DotKv db) {
+            CallerInfo caller = db.admin().security().whoAmI();
             show(
-                    caller,
-                    new Table()
-                            .row("CALLER", "ROLES")
-                            .row(caller.getCaller(), RoleArguments.text(caller.getGrantsList())));
+                    SecurityJson.of(caller),
+                    new Table().row("CALLER", "ROLES").row(caller.name(), RoleArguments.text(caller.grants())));
         }
     }
 }

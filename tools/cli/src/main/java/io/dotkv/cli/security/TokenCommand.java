@@ -1,14 +1,12 @@
 package io.dotkv.cli.security;
 
-import com.google.protobuf.util.Timestamps;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.Change;
-import io.dotkv.proto.security.v1.Policy;
-import io.dotkv.proto.security.v1.Token;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.PolicyChange;
+import io.dotkv.client.admin.security.SecurityPolicy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,12 +36,8 @@ public final class TokenCommand extends GroupCommand {
         private @Nullable Duration ttl;
 
         @Override
-        void run(Client client) throws CallFailed {
-            Token.Builder token = Token.newBuilder().setUser(user);
-            if (ttl != null) {
-                token.setExpiresAt(after(ttl));
-            }
-            createToken(client, token, "");
+        void run(DotKv db) {
+            issue(db, security -> ttl == null ? security.createToken(user) : security.createToken(user, ttl), "");
         }
     }
 
@@ -53,15 +47,8 @@ public final class TokenCommand extends GroupCommand {
         private String id = "";
 
         @Override
-        void run(Client client) throws CallFailed {
-            if (id.contains(".")) {
-                // It is a secret, so it is not sent.
-                throw CallFailed.ofRefusal(
-                        client.endpoints().getFirst(),
-                        "INVALID_CHANGE",
-                        "Nothing was changed: that is no id of dotkv token list. A JWT cannot be revoked: revoke the roles of its user, or remove the key of its issuer.");
-            }
-            update(client, "The token is revoked.", Change.newBuilder().setRevokeToken(id));
+        void run(DotKv db) {
+            update(db, "The token is revoked.", valid(() -> PolicyChange.revokeToken(id)));
         }
     }
 
@@ -69,16 +56,16 @@ public final class TokenCommand extends GroupCommand {
     static final class ListTokensCommand extends PolicyCommand {
 
         @Override
-        void run(Client client) throws CallFailed {
-            List<Token> tokens = policy(client).getTokensList();
+        void run(DotKv db) {
+            List<SecurityPolicy.Token> tokens = db.admin().security().policy().tokens();
             Table table = new Table().row("ID", "USER", "EXPIRES");
             tokens.forEach(token -> table.row(
-                    token.getSha256(),
-                    token.getUses() == 0
-                            ? token.getUser()
-                            : "(join: " + token.getUsedByCount() + " of " + token.getUses() + " used)",
-                    token.hasExpiresAt() ? Timestamps.toString(token.getExpiresAt()) : "never"));
-            show(Policy.newBuilder().addAllTokens(tokens), table);
+                    token.id(),
+                    token.uses() == 0
+                            ? token.user()
+                            : "(join: " + token.usedBy().size() + " of " + token.uses() + " used)",
+                    token.expiresAt().map(Instant::toString).orElse("never")));
+            show(SecurityJson.ofTokens(tokens), table);
         }
     }
 }

@@ -1,8 +1,7 @@
 package io.dotkv.cli.security;
 
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.Change;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.PolicyChange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -13,10 +12,7 @@ final class UnrevokeCertificateCommand extends PolicyCommand {
     private CertificateArguments certificate = new CertificateArguments();
 
     @Override
-    void run(Client client) throws CallFailed {
-        update(
-                client,
-                "The revocation is taken back.",
-                Change.newBuilder().setUnrevokeCertificate(certificate.id(client)));
+    void run(DotKv db) {
+        update(db, "The revocation is taken back.", PolicyChange.unrevokeCertificate(certificate.id()));
     }
 }

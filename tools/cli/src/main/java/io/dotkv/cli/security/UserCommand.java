@@ -3,12 +3,9 @@ package io.dotkv.cli.security;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.GroupCommand;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.security.v1.Change;
-import io.dotkv.proto.security.v1.Limits;
-import io.dotkv.proto.security.v1.Policy;
-import io.dotkv.proto.security.v1.User;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.security.PolicyChange;
+import io.dotkv.client.admin.security.SecurityPolicy;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,8 +29,8 @@ public final class UserCommand extends GroupCommand {
         private String user = "";
 
         @Override
-        void run(Client client) throws CallFailed {
-            update(client, "User " + user + " exists.", Change.newBuilder().setCreateUser(user));
+        void run(DotKv db) {
+            update(db, "User " + user + " exists.", PolicyChange.createUser(user));
         }
     }
 
@@ -43,8 +40,8 @@ public final class UserCommand extends GroupCommand {
         private String user = "";
 
         @Override
-        void run(Client client) throws CallFailed {
-            update(client, "User " + user + " is deleted.", Change.newBuilder().setDeleteUser(user));
+        void run(DotKv db) {
+            update(db, "User " + user + " is deleted.", PolicyChange.deleteUser(user));
         }
     }
 
@@ -66,16 +63,11 @@ public final class UserCommand extends GroupCommand {
         private long bytes;
 
         @Override
-        void run(Client client) throws CallFailed {
+        void run(DotKv db) {
             update(
-                    client,
+                    db,
                     "The limits of user " + user + " are set.",
-                    Change.newBuilder()
-                            .setSetLimits(User.newBuilder()
-                                    .setName(user)
-                                    .setLimits(Limits.newBuilder()
-                                            .setRequestsPerSecond(requests)
-                                            .setBytesInFlight(bytes))));
+                    PolicyChange.setLimits(user, new SecurityPolicy.Limits(requests, bytes)));
         }
     }
 
@@ -83,18 +75,18 @@ public final class UserCommand extends GroupCommand {
     static final class ListUsersCommand extends PolicyCommand {
 
         @Override
-        void run(Client client) throws CallFailed {
-            List<User> users = policy(client).getUsersList();
+        void run(DotKv db) {
+            List<SecurityPolicy.User> users = db.admin().security().policy().users();
             Table table = new Table().row("USER", "ROLES", "REQUESTS/S", "BYTES IN FLIGHT");
-            for (User user : users) {
-                Limits limits = user.getLimits();
+            for (SecurityPolicy.User user : users) {
+                SecurityPolicy.Limits limits = user.limits().orElse(SecurityPolicy.Limits.DEFAULT);
                 table.row(
-                        user.getName(),
-                        RoleArguments.text(user.getGrantsList()),
-                        limits.getRequestsPerSecond() == 0 ? "-" : Integer.toString(limits.getRequestsPerSecond()),
-                        limits.getBytesInFlight() == 0 ? "default" : DisplayText.size(limits.getBytesInFlight()));
+                        user.name(),
+                        RoleArguments.text(user.grants()),
+                        limits.requestsPerSecond() == 0 ? "-" : Integer.toString(limits.requestsPerSecond()),
+                        limits.bytesInFlight() == 0 ? "default" : DisplayText.size(limits.bytesInFlight()));
             }
-            show(Policy.newBuilder().addAllUsers(users), table);
+            show(SecurityJson.ofUsers(users), table);
         }
     }
 }

@@ -2,9 +2,11 @@ package io.dotkv.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.cluster.Availability.Requirement;
+import io.dotkv.client.admin.cluster.Availability;
+import io.dotkv.client.admin.cluster.VotingStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,11 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AvailabilityTest {
     /** How far a node votes whose name stands with one of these words; any other votes for its three partitions. */
     private static final Map<String, VotingStatus> STATES = Map.of(
-            "waiting", VotingStatus.NONE,
-            "lagging", new VotingStatus(3, 2, false),
-            "mute", new VotingStatus(3, 3, false),
-            "damaged", new VotingStatus(3, 0, true),
-            "silent", VotingStatus.UNKNOWN);
+            "waiting", new VotingStatus(OptionalInt.of(0), 0, false),
+            "lagging", new VotingStatus(OptionalInt.of(3), 2, false),
+            "mute", new VotingStatus(OptionalInt.of(3), 3, false),
+            "damaged", new VotingStatus(OptionalInt.of(3), 0, true),
+            "silent", new VotingStatus(OptionalInt.empty(), 0, false));
 
     /**
      * What is said of a cluster.
@@ -72,11 +74,12 @@ class AvailabilityTest {
         Map<String, VotingStatus> voting = new TreeMap<>();
         for (String node : up.split(" ", -1)) {
             String[] words = node.split(":", -1);
-            voting.put(words[0], words.length == 1 ? new VotingStatus(3, 0, false) : STATES.get(words[1]));
+            voting.put(
+                    words[0], words.length == 1 ? new VotingStatus(OptionalInt.of(3), 0, false) : STATES.get(words[1]));
         }
         Availability availability = Availability.of(partitions, voting, gone.isEmpty() ? Set.of() : Set.of(gone), 0);
-        assertThat(availability.verdict()).isEqualTo(verdict.replaceAll("\\s+", " "));
-        assertThat(availability.meets(Requirement.QUORUM)).isEqualTo(!met.isEmpty());
-        assertThat(availability.meets(Requirement.WHOLE)).isEqualTo(met.equals("WHOLE"));
+        assertThat(new AvailabilityReport(availability).verdict()).isEqualTo(verdict.replaceAll("\\s+", " "));
+        assertThat(availability.serves()).isEqualTo(!met.isEmpty());
+        assertThat(availability.isWhole()).isEqualTo(met.equals("WHOLE"));
     }
 }

@@ -2,8 +2,13 @@ package io.dotkv.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.client.admin.cluster.Availability;
+import io.dotkv.client.admin.cluster.VotingStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,16 +20,20 @@ class SingleCopiesTest {
      * @param layout the one-digit names of the nodes of each partition
      * @param up the nodes that are up; after a colon, how many of their three partitions do not vote
      */
-    private static SingleCopies of(String layout, String up, int wanted) {
+    private static Availability of(String layout, String up, int wanted) {
         Map<String, VotingStatus> voting = new TreeMap<>();
         for (String node : up.split(" ", -1)) {
             String[] words = (node + ":0").split(":", -1);
-            voting.put(words[0], new VotingStatus(3, Integer.parseInt(words[1]), false));
+            voting.put(words[0], new VotingStatus(OptionalInt.of(3), Integer.parseInt(words[1]), false));
         }
         List<List<String>> partitions = Stream.of(layout.split(" ", -1))
                 .map(nodes -> nodes.chars().mapToObj(Character::toString).toList())
                 .toList();
-        return SingleCopies.of(partitions, voting, wanted);
+        return Availability.of(partitions, voting, Set.of(), wanted);
+    }
+
+    private static Optional<String> warning(String layout, String up, int wanted) {
+        return new AvailabilityReport(of(layout, up, wanted)).warning();
     }
 
     @ParameterizedTest
@@ -45,16 +54,16 @@ class SingleCopiesTest {
             123 123 123 | 1 2:2     | 2 | false
             """)
     void partitionsThatDependOnOneDiskAreCounted(String layout, String up, int partitions, boolean isExact) {
-        assertThat(of(layout, up, 3)).isEqualTo(new SingleCopies(partitions, isExact, 3, 3));
+        assertThat(of(layout, up, 3).singleCopies()).isEqualTo(new Availability.SingleCopies(partitions, isExact));
     }
 
     @Test
     void theWarningSaysHowToGetMoreCopiesIfTheClusterWantsOnlyOne() {
-        assertThat(of("1 2 3", "1 2 3", 1).warning().orElseThrow())
+        assertThat(warning("1 2 3", "1 2 3", 1).orElseThrow())
                 .startsWith("One lost disk would lose data: 3 of 3 partitions have only one working copy.")
                 .contains("dotkv cluster replicas 3");
-        assertThat(of("12 12 12", "1 2:1", 3).warning())
+        assertThat(warning("12 12 12", "1 2:1", 3))
                 .contains("One lost disk can lose data: up to 1 of 3 partitions has only one working copy.");
-        assertThat(of("123 123 123", "1 2", 3).warning()).isEmpty();
+        assertThat(warning("123 123 123", "1 2", 3)).isEmpty();
     }
 }

@@ -1,12 +1,11 @@
 package io.dotkv.cli.api.process;
 
+import io.dotkv.cli.api.Connection;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.node.NodeHealth;
+import io.dotkv.client.call.Credentials;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Client;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,29 +20,27 @@ public final class Readiness {
 
     /** Whether the node at the endpoint says that it serves, now. */
     public static boolean serves(Endpoint endpoint) {
-        try (Client client = clientOf(endpoint)) {
-            return serves(client);
+        try (DotKv db = clientOf(endpoint)) {
+            return serves(db, endpoint);
         }
     }
 
-    private static Client clientOf(Endpoint endpoint) {
-        return new Client(List.of(endpoint), ANSWER, ChannelSecurity.NONE);
+    private static DotKv clientOf(Endpoint endpoint) {
+        return Connection.open(Connection.to(List.of(endpoint), ANSWER, Credentials.NONE));
     }
 
-    private static boolean serves(Client client) {
+    private static boolean serves(DotKv db, Endpoint endpoint) {
         try {
-            return client.read(HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance())
-                            .getStatus()
-                    == ServingStatus.SERVING;
-        } catch (CallFailed notYet) {
+            return db.admin().node(endpoint).health() == NodeHealth.SERVING;
+        } catch (DotKvException notYet) {
             return false;
         }
     }
 
     /** Waits until the child serves at the endpoint; false when it has died or the time is over. */
     public static boolean await(Child child, Endpoint endpoint, long deadlineNanos) throws InterruptedException {
-        try (Client client = clientOf(endpoint)) {
-            while (!serves(client)) {
+        try (DotKv db = clientOf(endpoint)) {
+            while (!serves(db, endpoint)) {
                 if (!child.isAlive() || System.nanoTime() - deadlineNanos > 0) {
                     return false;
                 }

@@ -1,0 +1,46 @@
+package io.dotkv.client.admin;
+
+import io.dotkv.client.admin.cluster.ClusterAdmin;
+import io.dotkv.client.admin.node.NodeAdmin;
+import io.dotkv.client.admin.security.SecurityAdmin;
+import io.dotkv.client.call.Endpoint;
+
+/**
+ * What operators do with a cluster.
+ *
+ * <pre>{@code
+ * if (db.admin().cluster().status().isWhole()) {
+ *     restartNextNode();
+ * }
+ * }</pre>
+ *
+ * <p>Threading: any thread.
+ */
+public final class Admin {
+    private final AsyncAdmin async;
+
+    /** The blocking form of these operations. */
+    public Admin(AsyncAdmin async) {
+        this.async = async;
+    }
+
+    /** The same operations, which return at once. */
+    public AsyncAdmin async() {
+        return async;
+    }
+
+    /** The members, the layout, and the state of the replicas. */
+    public ClusterAdmin cluster() {
+        return new ClusterAdmin(async.cluster());
+    }
+
+    /** The health, the settings and the traces of the process at an endpoint. */
+    public NodeAdmin node(Endpoint node) {
+        return new NodeAdmin(async.node(node));
+    }
+
+    /** Users, roles, tokens and certificates. */
+    public SecurityAdmin security() {
+        return new SecurityAdmin(async.security());
+    }
+}

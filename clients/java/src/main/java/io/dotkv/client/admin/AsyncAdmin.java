@@ -1,0 +1,32 @@
+package io.dotkv.client.admin;
+
+import io.dotkv.client.admin.cluster.AsyncClusterAdmin;
+import io.dotkv.client.admin.node.AsyncNodeAdmin;
+import io.dotkv.client.admin.security.AsyncSecurityAdmin;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.Caller;
+
+/** {@link Admin} with operations that return at once. Threading: any thread. */
+public final class AsyncAdmin {
+    private final Caller caller;
+
+    /** Not for users: get it from {@code DotKv.admin().async()}. */
+    public AsyncAdmin(Caller caller) {
+        this.caller = caller;
+    }
+
+    /** See {@link Admin#cluster}. */
+    public AsyncClusterAdmin cluster() {
+        return new AsyncClusterAdmin(caller);
+    }
+
+    /** See {@link Admin#node}. */
+    public AsyncNodeAdmin node(Endpoint node) {
+        return new AsyncNodeAdmin(caller, node);
+    }
+
+    /** See {@link Admin#security}. */
+    public AsyncSecurityAdmin security() {
+        return new AsyncSecurityAdmin(caller);
+    }
+}

@@ -1,0 +1,275 @@
+package io.dotkv.client.admin.cluster;
+
+import com.google.protobuf.Message;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.internal.Call;
+import io.dotkv.client.internal.Caller;
+import io.dotkv.client.internal.ClusterSurvey;
+import io.dotkv.client.internal.Messages;
+import io.dotkv.client.internal.Polling;
+import io.dotkv.client.internal.Stages;
+import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.GetClusterRequest;
+import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.LeaveForGoodRequest;
+import io.dotkv.proto.cluster.v1.Phase;
+import io.dotkv.proto.cluster.v1.RebalanceRequest;
+import io.dotkv.proto.cluster.v1.RebalanceResponse;
+import io.dotkv.proto.cluster.v1.RemoveMemberRequest;
+import io.dotkv.proto.cluster.v1.RemoveZoneRequest;
+import io.dotkv.proto.cluster.v1.SetReplicasRequest;
+import io.dotkv.proto.cluster.v1.SetReplicasResponse;
+import io.dotkv.proto.cluster.v1.UpdateMemberRequest;
+import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
+import io.dotkv.proto.cluster.v1.WatchRequest;
+import io.dotkv.proto.cluster.v1.WatchResponse;
+import io.dotkv.proto.replication.v1.ConvergeRequest;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.replication.v1.ScrubResponse;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** {@link ClusterAdmin} with methods that return at once. Threading: any thread. */
+public final class AsyncClusterAdmin {
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    private final Caller caller;
+
+    /** Not for users: get it from {@code AsyncAdmin}. */
+    public AsyncClusterAdmin(Caller caller) {
+        this.caller = caller;
+    }
+
+    /** See {@link ClusterAdmin#info()}. */
+    public CompletionStage<ClusterInfo> info() {
+        return Stages.map(
+                caller.call(
+                        Call.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance())),
+                MemberMessages::decode);
+    }
+
+    /** See {@link ClusterAdmin#watch(ClusterListener)}. */
+    public CompletionStage<Void> watch(ClusterListener listener) {
+        Call<WatchRequest, WatchResponse> call =
+                Call.read(ClusterServiceGrpc.getWatchMethod(), WatchRequest.getDefaultInstance());
+        CompletableFuture<Optional<DotKvException>> enough = Polling.until(
+                caller,
+                PAUSE,
+                before -> StreamReader.follow(
+                        caller, call, seen -> listener.changed(MemberMessages.decode(seen.getCluster()))),
+                broken -> {
+                    broken.ifPresent(listener::interrupted);
+                    return broken.isEmpty();
+                });
+        return Stages.cancelling(enough, enough.thenAccept(end -> {}));
+    }
+
+    /** See {@link ClusterAdmin#nodes()}. */
+    public CompletionStage<List<NodeReport>> nodes() {
+        return Stages.map(ClusterSurvey.of(caller), survey -> new SurveyFindings(survey).nodes());
+    }
+
+    /** See {@link ClusterAdmin#status()}. */
+    public CompletionStage<ClusterStatus> status() {
+        CompletableFuture<ClusterSurvey> asked = Stages.then(
+                ClusterSurvey.ofEndpoints(caller),
+                survey -> ofOneCluster(survey).withMembers());
+        return Stages.then(asked, survey -> MoveSurvey.status(survey).thenApply(new SurveyFindings(survey)::status));
+    }
+
+    /** See {@link ClusterAdmin#layout()}. */
+    public CompletionStage<PartitionLayout> layout() {
+        return Stages.map(caller.call(MoveSurvey.LAYOUT), LayoutMessages::decode);
+    }
+
+    /** See {@link ClusterAdmin#moves(PartitionLayout)}. */
+    public CompletionStage<MoveStatus> moves(PartitionLayout layout) {
+        return Stages.then(ClusterSurvey.of(caller), survey -> MoveSurvey.status(survey, layout));
+    }
+
+    /** See {@link ClusterAdmin#controlMoves(MoveControl)}. */
+    public CompletionStage<MoveControl.Result> controlMoves(MoveControl control) {
+        return change(ClusterServiceGrpc.getControlMovesMethod(), control.request(), LayoutMessages::decode);
+    }
+
+    /** See {@link ClusterAdmin#plan(PlannedChange)}. */
+    public CompletionStage<MovePlan> plan(PlannedChange change) {
+        return MoveSurvey.plan(caller, change, () -> ClusterSurvey.of(caller));
+    }
+
+    /** See {@link ClusterAdmin#rebalance()}. */
+    public CompletionStage<Integer> rebalance() {
+        return rebalance("");
+    }
+
+    /** See {@link ClusterAdmin#rebalance(String)}. */
+    public CompletionStage<Integer> rebalance(String planId) {
+        return change(
+                ClusterServiceGrpc.getRebalanceMethod(),
+                RebalanceRequest.newBuilder().setPlan(planId).build(),
+                RebalanceResponse::getPartitions);
+    }
+
+    /** See {@link ClusterAdmin#setReplicas(int)}. */
+    public CompletionStage<Integer> setReplicas(int replicas) {
+        return change(
+                ClusterServiceGrpc.getSetReplicasMethod(),
+                SetReplicasRequest.newBuilder().setReplicas(replicas).build(),
+                SetReplicasResponse::getPartitions);
+    }
+
+    /** See {@link ClusterAdmin#update(String, MemberOptions)}. */
+    public CompletionStage<Integer> update(String node, MemberOptions options) {
+        return change(
+                ClusterServiceGrpc.getUpdateMemberMethod(),
+                UpdateMemberRequest.newBuilder().setMember(options.of(node)).build(),
+                UpdateMemberResponse::getPartitions);
+    }
+
+    /** See {@link ClusterAdmin#leave(Endpoint)}. */
+    public CompletionStage<LeavingNode> leave(Endpoint node) {
+        return leave(node, LeaveForGoodRequest.newBuilder());
+    }
+
+    /** See {@link ClusterAdmin#forceLeave(Endpoint)}. */
+    public CompletionStage<LeavingNode> forceLeave(Endpoint node) {
+        return leave(node, LeaveForGoodRequest.newBuilder().setForce(true));
+    }
+
+    /** See {@link ClusterAdmin#cancelLeave(Endpoint)}. */
+    public CompletionStage<LeavingNode> cancelLeave(Endpoint node) {
+        return leave(node, LeaveForGoodRequest.newBuilder().setCancel(true));
+    }
+
+    /** See {@link ClusterAdmin#remove(String)}. */
+    public CompletionStage<DepartedNode> remove(String node) {
+        return remove(node, false);
+    }
+
+    /** See {@link ClusterAdmin#forceRemove(String)}. */
+    public CompletionStage<DepartedNode> forceRemove(String node) {
+        return remove(node, true);
+    }
+
+    /** See {@link ClusterAdmin#removeZone(String)}. */
+    public CompletionStage<List<DepartedNode>> removeZone(String zone) {
+        return removeZone(zone, false);
+    }
+
+    /** See {@link ClusterAdmin#forceRemoveZone(String)}. */
+    public CompletionStage<List<DepartedNode>> forceRemoveZone(String zone) {
+        return removeZone(zone, true);
+    }
+
+    /** See {@link ClusterAdmin#converge(Duration)}. */
+    public CompletionStage<ConvergeResult> converge(Duration patience) {
+        return converge(patience, behind -> {});
+    }
+
+    /** See {@link ClusterAdmin#converge(Duration, Consumer)}. */
+    public CompletionStage<ConvergeResult> converge(Duration patience, Consumer<ConvergeResult> progress) {
+        long startNanos = System.nanoTime();
+        return Polling.until(caller, PAUSE, this::convergeAfter, result -> {
+            if (result.isConverged()
+                    || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0) {
+                return true;
+            }
+            progress.accept(result);
+            return false;
+        });
+    }
+
+    /** See {@link ClusterAdmin#scrub(ScrubOptions)}. */
+    public CompletionStage<ScrubResult> scrub(ScrubOptions options) {
+        return scrub(options, soFar -> {});
+    }
+
+    /** See {@link ClusterAdmin#scrub(ScrubOptions, Consumer)}. */
+    public CompletionStage<ScrubResult> scrub(ScrubOptions options, Consumer<ScrubResult> progress) {
+        AtomicReference<@Nullable ScrubResult> last = new AtomicReference<>();
+        Predicate<ScrubResponse> wantsMore = news -> {
+            ScrubResult before = last.get();
+            ScrubResult soFar = StorageMessages.decode(news, before == null ? List.of() : before.findings());
+            last.set(soFar);
+            progress.accept(soFar);
+            return !soFar.isOver();
+        };
+        return Stages.map(
+                StreamReader.follow(
+                        caller, Call.read(ReplicationServiceGrpc.getScrubMethod(), options.request()), wantsMore),
+                broken -> {
+                    if (broken.isPresent()) {
+                        throw broken.get();
+                    }
+                    return Objects.requireNonNull(last.get());
+                });
+    }
+
+    private static ClusterSurvey ofOneCluster(ClusterSurvey survey) {
+        long clusters = survey.views().stream()
+                .map(ClusterSurvey.View::cluster)
+                .filter(view -> view.getPhase() == Phase.FORMED)
+                .map(GetClusterResponse::getClusterId)
+                .distinct()
+                .count();
+        if (clusters > 1) {
+            throw new RefusedException(
+                    "the endpoints belong to " + clusters + " different clusters.",
+                    ErrorCode.FAILED_PRECONDITION,
+                    "DIFFERENT_CLUSTERS",
+                    null);
+        }
+        return survey;
+    }
+
+    private CompletableFuture<LeavingNode> leave(Endpoint node, LeaveForGoodRequest.Builder request) {
+        return Stages.map(
+                caller.at(List.of(node))
+                        .call(Call.atMostOnce(ClusterServiceGrpc.getLeaveForGoodMethod(), request.build())),
+                leaving -> new LeavingNode(leaving.getNode(), leaving.getNumber(), leaving.getPartitions()));
+    }
+
+    private CompletableFuture<DepartedNode> remove(String node, boolean force) {
+        return change(
+                ClusterServiceGrpc.getRemoveMemberMethod(),
+                RemoveMemberRequest.newBuilder().setNode(node).setForce(force).build(),
+                MemberMessages::decode);
+    }
+
+    private CompletableFuture<List<DepartedNode>> removeZone(String zone, boolean force) {
+        return change(
+                ClusterServiceGrpc.getRemoveZoneMethod(),
+                RemoveZoneRequest.newBuilder().setZone(zone).setForce(force).build(),
+                response -> response.getRemovedList().stream()
+                        .map(MemberMessages::decode)
+                        .toList());
+    }
+
+    private CompletableFuture<ConvergeResult> convergeAfter(Optional<ConvergeResult> before) {
+        Bytes goal = before.map(ConvergeResult::goal).orElse(Bytes.EMPTY);
+        ConvergeRequest request =
+                ConvergeRequest.newBuilder().setGoal(Messages.of(goal)).build();
+        return Stages.map(
+                caller.call(Call.read(ReplicationServiceGrpc.getConvergeMethod(), request)), StorageMessages::decode);
+    }
+
+    /** Changes have no request id, so an attempt that arrived late could undo a later change. */
+    private <Q extends Message, R, T> CompletableFuture<T> change(
+            MethodDescriptor<Q, R> method, Q request, Function<R, T> result) {
+        return Stages.map(caller.call(Call.atMostOnce(method, request)), result);
+    }
+}

@@ -1,0 +1,180 @@
+package io.dotkv.client.admin.cluster;
+
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.internal.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Shows a cluster, changes its members and its layout, and repairs its replicas.
+ *
+ * <p>A change is sent to another node only if it was certainly not applied. After an {@code UnknownOutcomeException}
+ * the same call is safe to repeat. Calls that ask all members ask each of them once, and report who does not answer.
+ *
+ * <p>Threading: any thread.
+ */
+public final class ClusterAdmin {
+    private final AsyncClusterAdmin async;
+
+    /** The blocking form of these operations. */
+    public ClusterAdmin(AsyncClusterAdmin async) {
+        this.async = async;
+    }
+
+    /** The same operations, which return at once. */
+    public AsyncClusterAdmin async() {
+        return async;
+    }
+
+    /** The members and their health, as the first node that answers sees them. */
+    public ClusterInfo info() {
+        return Blocking.await(async.info());
+    }
+
+    /**
+     * Follows {@link #info} until the listener has enough. When the node that is followed fails, another is followed.
+     * It fails when no node answers.
+     */
+    public void watch(ClusterListener listener) {
+        Blocking.await(async.watch(listener));
+    }
+
+    /** Asks every member what it says of itself; in order of name. */
+    public List<NodeReport> nodes() {
+        return Blocking.await(async.nodes());
+    }
+
+    /**
+     * Asks every endpoint and every member, and judges what the cluster can serve.
+     *
+     * @throws RefusedException with the reason {@code DIFFERENT_CLUSTERS} if the endpoints are not of one cluster
+     */
+    public ClusterStatus status() {
+        return Blocking.await(async.status());
+    }
+
+    /** Which members hold which partitions, and which partitions move. */
+    public PartitionLayout layout() {
+        return Blocking.await(async.layout());
+    }
+
+    /** Asks every member how far the moves of a layout have come. */
+    public MoveStatus moves(PartitionLayout layout) {
+        return Blocking.await(async.moves(layout));
+    }
+
+    /** Pauses, resumes or aborts the moves, or limits their rate. */
+    public MoveControl.Result controlMoves(MoveControl control) {
+        return Blocking.await(async.controlMoves(control));
+    }
+
+    /** What would move after a change, or with {@link PlannedChange#NONE} now. Changes nothing. */
+    public MovePlan plan(PlannedChange change) {
+        return Blocking.await(async.plan(change));
+    }
+
+    /**
+     * Starts the moves that fit the layout to the members, also if their plan is not safe or does not fit the disks.
+     * Nodes do this by themselves, unless they run with {@code --layout manual}.
+     *
+     * @return how many partitions move
+     */
+    public int rebalance() {
+        return Blocking.await(async.rebalance());
+    }
+
+    /** The same, but refused unless the moves are exactly those of the plan with this {@link MovePlan#id}. */
+    public int rebalance(String planId) {
+        return Blocking.await(async.rebalance(planId));
+    }
+
+    /**
+     * Changes the number of replicas that each partition is to have, 1 to 9.
+     *
+     * @return how many partitions have to move
+     */
+    public int setReplicas(int replicas) {
+        return Blocking.await(async.setReplicas(replicas));
+    }
+
+    /**
+     * Changes the zone or the capacity of a member, until it starts with another value of that option than before.
+     *
+     * @return how many partitions have to move
+     */
+    public int update(String node, MemberOptions options) {
+        return Blocking.await(async.update(node, options));
+    }
+
+    /**
+     * Makes the member at an endpoint hand over its partitions, leave for good, and stop. The call returns before that;
+     * {@link #watch} tells the end. It is refused if no other member can hold the partitions.
+     */
+    public LeavingNode leave(Endpoint node) {
+        return Blocking.await(async.leave(node));
+    }
+
+    /** Makes the member leave at once, without handing over its partitions. Acknowledged writes can be lost. */
+    public LeavingNode forceLeave(Endpoint node) {
+        return Blocking.await(async.forceLeave(node));
+    }
+
+    /** Lets a member stay that was to leave. Partitions that have moved come back. */
+    public LeavingNode cancelLeave(Endpoint node) {
+        return Blocking.await(async.cancelLeave(node));
+    }
+
+    /**
+     * Removes a dead member for good. Its partitions get new replicas on others. It is refused if the member is alive,
+     * or if some partition would lose the majority of its replicas.
+     */
+    public DepartedNode remove(String node) {
+        return Blocking.await(async.remove(node));
+    }
+
+    /** The same, also if partitions lose their majority. Acknowledged writes can be lost. */
+    public DepartedNode forceRemove(String node) {
+        return Blocking.await(async.forceRemove(node));
+    }
+
+    /** Removes all members of a zone, or none if {@link #remove} would refuse one; in order of name. */
+    public List<DepartedNode> removeZone(String zone) {
+        return Blocking.await(async.removeZone(zone));
+    }
+
+    /** The same, also if partitions lose their majority. Acknowledged writes can be lost. */
+    public List<DepartedNode> forceRemoveZone(String zone) {
+        return Blocking.await(async.forceRemoveZone(zone));
+    }
+
+    /**
+     * Makes all replicas pull what they lack, and waits until everything that was written before this call is on all of
+     * its replicas.
+     *
+     * @param patience for how long; with zero it only starts the pulls
+     * @return how far they are in the end, also if the time is over
+     */
+    public ConvergeResult converge(Duration patience) {
+        return Blocking.await(async.converge(patience));
+    }
+
+    /** The same, and tells how far they are before each pause. */
+    public ConvergeResult converge(Duration patience, Consumer<ConvergeResult> progress) {
+        return Blocking.await(async.converge(patience, progress));
+    }
+
+    /**
+     * Compares the replicas of the first node that answers with those of its peers, and repairs differences.
+     * {@code DotKv.at} chooses the node. The timeout holds until the scrub has begun.
+     */
+    public ScrubResult scrub(ScrubOptions options) {
+        return Blocking.await(async.scrub(options));
+    }
+
+    /** The same, and tells how far it is several times a second, and at the end. */
+    public ScrubResult scrub(ScrubOptions options, Consumer<ScrubResult> progress) {
+        return Blocking.await(async.scrub(options, progress));
+    }
+}
