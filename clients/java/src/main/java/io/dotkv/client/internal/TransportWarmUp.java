@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
@@ -33,6 +34,8 @@ final class TransportWarmUp {
         ManagedChannel nowhere = NettyChannelBuilder.forAddress(new LocalAddress("dotkv-warm-up"))
                 .channelType(LocalChannel.class, LocalAddress.class)
                 .eventLoopGroup(loop)
+                // gRPC sets it, and Netty would warn that a local channel has no such option.
+                .withOption(ChannelOption.SO_KEEPALIVE, null)
                 .overrideAuthority("localhost")
                 .usePlaintext()
                 .directExecutor()
