@@ -16,7 +16,7 @@ public enum ChangeKind {
      */
     RESYNC,
     /** A kind that only a newer version knows. */
-    UNRECOGNIZED;
+    UNKNOWN;
 
     static ChangeKind of(Kind kind) {
         return switch (kind) {
@@ -24,7 +24,7 @@ public enum ChangeKind {
             case DELETED -> DELETED;
             case EXPIRED -> EXPIRED;
             case RESYNC -> RESYNC;
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> UNRECOGNIZED;
+            case KIND_UNSPECIFIED, UNRECOGNIZED -> UNKNOWN;
         };
     }
 }

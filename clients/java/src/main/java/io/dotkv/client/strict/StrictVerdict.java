@@ -10,14 +10,14 @@ public enum StrictVerdict {
     /** A sum would have left its bounds. */
     OUT_OF_BOUNDS,
     /** A reason that only a newer version knows. */
-    UNRECOGNIZED;
+    UNKNOWN;
 
     static StrictVerdict of(Result result) {
         return switch (result) {
             case APPLIED -> APPLIED;
             case CONDITION_FAILED -> CONDITION_FAILED;
             case OUT_OF_BOUNDS -> OUT_OF_BOUNDS;
-            case RESULT_UNSPECIFIED, UNRECOGNIZED -> UNRECOGNIZED;
+            case RESULT_UNSPECIFIED, UNRECOGNIZED -> UNKNOWN;
         };
     }
 }
