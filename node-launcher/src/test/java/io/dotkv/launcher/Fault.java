@@ -10,7 +10,10 @@ import io.dotkv.proto.replication.v1.WriteOutcome;
 import io.grpc.StatusException;
 import io.grpc.protobuf.StatusProto;
 
-/** What an operation meets at a {@link Relay}. The reason of a failure is its code after {@code FAULT_}. */
+/**
+ * What an operation meets at a {@link Relay}. The reason of a failure is its code after {@code FAULT_}, except
+ * for {@code NO_CLUSTER}, which clients know.
+ */
 enum Fault {
     NONE(Code.OK, ""),
     UNAVAILABLE(Code.UNAVAILABLE, "1 of 3 replicas is reachable, 2 are needed; nothing was sent."),
@@ -38,8 +41,9 @@ enum Fault {
     Failure failure() {
         Failure.Builder failure = Failure.newBuilder().setCode(code.getNumber()).setMessage(message);
         if (this != NOT_OFFERED) {
-            failure.addDetails(
-                    Any.pack(ErrorInfo.newBuilder().setReason("FAULT_" + code).build()));
+            failure.addDetails(Any.pack(ErrorInfo.newBuilder()
+                    .setReason(this == NO_CLUSTER ? name() : "FAULT_" + code)
+                    .build()));
             failure.addDetails(Any.pack(WriteOutcome.newBuilder()
                     .setOutcome(isApplied() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED)
                     .build()));

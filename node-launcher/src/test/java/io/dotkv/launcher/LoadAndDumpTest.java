@@ -205,9 +205,9 @@ class LoadAndDumpTest extends RealNodeTest {
     @Test
     void aNodeThatDiesOnTheWayIsPassedOver() throws Exception {
         int[] puts = {0};
-        cluster.node(2).faults = key -> {
+        cluster.node(1).faults = key -> {
             if (puts[0]++ == 100) {
-                Thread.ofVirtual().start(() -> cluster.kill(2));
+                Thread.ofVirtual().start(() -> cluster.kill(1));
             }
             return Fault.NONE;
         };
@@ -218,7 +218,7 @@ class LoadAndDumpTest extends RealNodeTest {
 
     @Test
     void aNodeThatStandsStillIsPassedOver() throws Exception {
-        cluster.node(2).failWith(Fault.SILENT);
+        cluster.node(1).failWith(Fault.SILENT);
         String words = words(300);
         load(0, words, "--timeout=300ms");
         assertDumped(words);

@@ -3,13 +3,10 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.transfer.ClusterScan;
-import io.dotkv.cli.transfer.DumpEntry;
-import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.DotKv;
 import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.keys.ContentEntry;
+import io.dotkv.client.keys.Scan;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.proto.replication.v1.DeleteRequest;
@@ -21,8 +18,6 @@ import io.dotkv.proto.replication.v1.ScanRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,11 +71,11 @@ final class CopiedClusterTest extends OnSharedCluster {
         update("key: 'paged/large' counter { add: 42 }");
         siblings("paged/before", "v");
         siblings("paged/next", "v");
-        List<DumpEntry> whole = scan(Channels.MAX_ANSWER_BYTES);
+        List<ContentEntry<String, String>> whole = scan(64 << 20);
         assertThat(scan(64 << 10)).isEqualTo(whole);
-        assertThat(whole.stream().filter(entry -> entry.key().toStringUtf8().startsWith("paged/large")))
+        assertThat(whole.stream().filter(entry -> entry.key().startsWith("paged/large")))
                 .hasSize(2)
-                .allMatch(entry -> entry.plainValues().size() == 5);
+                .allMatch(entry -> entry.content().register().size() == 5);
     }
 
     @Test
@@ -202,15 +197,12 @@ final class CopiedClusterTest extends OnSharedCluster {
         return contents;
     }
 
-    private List<DumpEntry> scan(int maxPageBytes) throws CallFailed {
-        List<DumpEntry> entries = new ArrayList<>();
-        Endpoint endpoint = Endpoint.parse(cluster.node(2).endpoint());
-        try (Client client = new Client(List.of(endpoint), Duration.ofSeconds(10), ChannelSecurity.NONE)) {
-            ClusterScan scan = new ClusterScan(client, ALL, ByteString.copyFromUtf8("paged/"), 100, maxPageBytes);
-            while (scan.hasNext()) {
-                entries.addAll(scan.nextPage());
-            }
+    private List<ContentEntry<String, String>> scan(int maxPageBytes) {
+        try (DotKv db = DotKv.connect(cluster.node(2).endpoint())) {
+            return db.keys()
+                    .withConsistency(io.dotkv.client.call.Consistency.ALL)
+                    .scanContents(Scan.prefix("paged/").withPageSize(100).withMaxPageBytes(maxPageBytes))
+                    .toList();
         }
-        return entries;
     }
 }

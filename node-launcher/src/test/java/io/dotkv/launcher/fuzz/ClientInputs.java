@@ -8,7 +8,6 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.object;
 import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import static io.dotkv.launcher.fuzz.FuzzSteps.same;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.keys.BatchItem;
@@ -17,11 +16,10 @@ import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.transfer.DumpEntry;
 import io.dotkv.cli.transfer.Format;
 import io.dotkv.cli.transfer.TextInput;
+import io.dotkv.client.data.Content;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.proto.replication.v1.Consistency;
-import io.dotkv.proto.replication.v1.Content;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.ConvergenceGoal;
 import io.dotkv.replication.api.PageToken;
@@ -76,9 +74,9 @@ final class ClientInputs {
                 if (line.isEmpty()) {
                     return;
                 }
-                DumpEntry entry = format.read((ByteString) call(LINE_BYTES, line.get()));
-                call(CHANGES, null, entry, Content.getDefaultInstance(), Consistency.QUORUM);
-                ByteString written = format.write(entry);
+                DumpEntry entry = format.read((io.dotkv.client.data.Bytes) call(LINE_BYTES, line.get()));
+                call(CHANGES, null, Content.empty(), entry.content());
+                var written = format.write(entry);
                 same(written, () -> format.write(format.read(written)));
             }
         }

@@ -3,10 +3,10 @@ package io.dotkv.launcher.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.option.InstantConverter;
 import io.dotkv.cli.transfer.BadLine;
 import io.dotkv.cli.transfer.Format;
+import io.dotkv.client.data.Bytes;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.PartitionManifest;
@@ -42,8 +42,8 @@ class FuzzFindingsTest {
         {"key":"k","content":{"map":{"fields":{"expiresAt":{"flag":{},\
         "expiries":[{"type":"FLAG","expiresAt":"2030-02-28T12:00:00+01:00"}]}}}}}""";
 
-        assertThat(Format.JSONL.read(ByteString.copyFromUtf8(line)).hasTypes()).isTrue();
-        assertThatThrownBy(() -> Format.JSONL.read(ByteString.copyFromUtf8(line.replace("28", "30"))))
+        assertThat(Format.JSONL.read(Bytes.of(line)).hasTypes()).isTrue();
+        assertThatThrownBy(() -> Format.JSONL.read(Bytes.of(line.replace("28", "30"))))
                 .hasMessageContaining("is not a time");
     }
 

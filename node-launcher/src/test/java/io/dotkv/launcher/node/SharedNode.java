@@ -7,9 +7,8 @@ import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
-import io.dotkv.cli.api.DisplayText;
-import io.dotkv.client.internal.Channels;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
 import io.dotkv.proto.replication.v1.DeleteRequest;
@@ -84,7 +83,7 @@ public final class SharedNode implements BeforeEachCallback {
         ScanRequest.Builder request = ScanRequest.newBuilder().setKeysOnly(true).setPageSize(1000);
         do {
             ScanResponse page = stub().scan(request.build());
-            page.getEntriesList().forEach(entry -> keys.add(DisplayText.keyBytes(entry)));
+            page.getEntriesList().forEach(entry -> keys.add(entry.getKeyBytes().concat(entry.getRawKey())));
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
         return keys;

@@ -3,6 +3,7 @@ package io.dotkv.client.admin;
 import io.dotkv.client.admin.cluster.ClusterAdmin;
 import io.dotkv.client.admin.node.NodeAdmin;
 import io.dotkv.client.admin.security.SecurityAdmin;
+import io.dotkv.client.admin.storage.StorageAdmin;
 import io.dotkv.client.call.Endpoint;
 
 /**
@@ -37,6 +38,11 @@ public final class Admin {
     /** The health, the settings and the traces of the process at an endpoint. */
     public NodeAdmin node(Endpoint node) {
         return new NodeAdmin(async.node(node));
+    }
+
+    /** The rows that the node at an endpoint stores. */
+    public StorageAdmin storage(Endpoint node) {
+        return new StorageAdmin(async.storage(node));
     }
 
     /** Users, roles, tokens and certificates. */

@@ -3,6 +3,7 @@ package io.dotkv.client.admin;
 import io.dotkv.client.admin.cluster.AsyncClusterAdmin;
 import io.dotkv.client.admin.node.AsyncNodeAdmin;
 import io.dotkv.client.admin.security.AsyncSecurityAdmin;
+import io.dotkv.client.admin.storage.AsyncStorageAdmin;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Caller;
 
@@ -23,6 +24,11 @@ public final class AsyncAdmin {
     /** See {@link Admin#node}. */
     public AsyncNodeAdmin node(Endpoint node) {
         return new AsyncNodeAdmin(caller, node);
+    }
+
+    /** See {@link Admin#storage}. */
+    public AsyncStorageAdmin storage(Endpoint node) {
+        return new AsyncStorageAdmin(caller, node);
     }
 
     /** See {@link Admin#security}. */

@@ -104,7 +104,7 @@ final class RunningCall<T> implements Caller.Attempt {
         timeouts += failure.code() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
         caller.transport().nodes().failed(failure);
         Optional<Duration> pause = attempts().failed(failure, System.nanoTime());
-        if (pause.isEmpty() || (caller.retry() == Retry.FAIL_OVER && leftNanos() <= 0)) {
+        if (pause.isEmpty() || (caller.retry() == Retry.FAIL_OVER && !hasTimeAfter(pause.get()))) {
             result.completeExceptionally(attempts().failure().toException(like.requestId()));
             return;
         }
@@ -113,6 +113,14 @@ final class RunningCall<T> implements Caller.Attempt {
             attempts().continueAt(endpoints);
         }
         var unused = caller.scheduler().schedule(this::next, pause.get().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** An attempt that is too short to be answered would make the outcome of a write unknown that was not applied. */
+    private boolean hasTimeAfter(Duration pause) {
+        boolean isCertain =
+                like.kind() == CallFailed.Kind.WRITE && !attempts().wasEverUnknown() && !policy.takesTurns();
+        return leftNanos()
+                > (isCertain ? pause.toNanos() + Math.min(patience.toNanos() / 2, SHORT_ATTEMPT_NANOS / 4) : 0);
     }
 
     /** The call is over before its attempts are. */

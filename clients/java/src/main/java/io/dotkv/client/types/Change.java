@@ -198,7 +198,12 @@ public final class Change<V> {
 
         /** Replaces the value. */
         public void put(V value) {
-            change.get().clear().setRawValue(Messages.encode(codec, value));
+            ByteString bytes = Messages.encode(codec, value);
+            if (bytes.isValidUtf8()) {
+                change.get().clear().setValueBytes(bytes);
+            } else {
+                change.get().clear().setRawValue(bytes);
+            }
         }
 
         /**

@@ -1,6 +1,6 @@
 package io.dotkv.cli.api;
 
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -89,7 +89,7 @@ public final class Console {
     }
 
     /** Writes bytes as they are, and a line feed. */
-    public void rawLine(ByteString line) {
+    public void rawLine(Bytes line) {
         bytes.writeBytes(line.toByteArray());
         bytes.write('\n');
     }

@@ -1,13 +1,8 @@
 package io.dotkv.cli.api;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.internal.Messages;
 import io.dotkv.client.internal.Times;
-import io.dotkv.proto.replication.v1.Entry;
-import io.dotkv.proto.replication.v1.RegisterValue;
-import io.dotkv.proto.replication.v1.Value;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -22,32 +17,12 @@ public final class DisplayText {
 
     private DisplayText() {}
 
-    public static ByteString bytes(Value value) {
-        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
-    }
-
-    public static ByteString bytes(RegisterValue value) {
-        return value.hasRawValue() ? value.getRawValue() : value.getValueBytes();
-    }
-
-    public static ByteString keyBytes(Entry entry) {
-        return entry.hasRawKey() ? entry.getRawKey() : entry.getKeyBytes();
-    }
-
     /** Clean UTF-8 without control characters as it is; otherwise base64, named as such. */
     public static String text(Bytes bytes) {
         return bytes.text()
                 .filter(text -> text.codePoints()
                         .noneMatch(point -> Character.isISOControl(point) && point != '\n' && point != '\t'))
                 .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
-    }
-
-    public static String text(ByteString bytes) {
-        return text(Messages.bytes(bytes));
-    }
-
-    public static String text(ByteString bytes, int room) {
-        return text(Messages.bytes(bytes), room);
     }
 
     /** The same, at most so many characters of it; what is cut off is counted. */
@@ -62,10 +37,6 @@ public final class DisplayText {
 
     /** The same on one line: line feeds and tabs are written as {@code \n} and {@code \t}. */
     public static String line(Bytes bytes) {
-        return line(text(bytes));
-    }
-
-    public static String line(ByteString bytes) {
         return line(text(bytes));
     }
 

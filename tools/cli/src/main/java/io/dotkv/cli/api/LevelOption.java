@@ -1,6 +1,6 @@
 package io.dotkv.cli.api;
 
-import io.dotkv.proto.replication.v1.Consistency;
+import io.dotkv.client.call.Consistency;
 import java.util.Locale;
 import picocli.CommandLine.Option;
 
@@ -27,12 +27,7 @@ public final class LevelOption {
                     + "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private Level level = Level.QUORUM;
 
-    public io.dotkv.client.call.Consistency level() {
-        return io.dotkv.client.call.Consistency.valueOf(level.name());
-    }
-
-    /** The level as it travels. */
-    public Consistency message() {
+    public Consistency level() {
         return Consistency.valueOf(level.name());
     }
 }

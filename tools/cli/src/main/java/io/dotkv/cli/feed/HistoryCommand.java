@@ -1,6 +1,5 @@
 package io.dotkv.cli.feed;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
@@ -56,9 +55,9 @@ public final class HistoryCommand extends LookupCommand {
         ChangePrinter printer = new ChangePrinter(console, output.form(), Optional.empty());
         try (DotKv db = options.open()) {
             if (at != null) {
-                return show(db.feeds(Codec.binary(), Codec.binary()).readAt(key.data(), at));
+                return show(db.feeds(Codec.binary(), Codec.binary()).readAt(key.bytes(), at));
             }
-            WatchOptions all = WatchOptions.key(key.data()).events().fromBeginning();
+            WatchOptions all = WatchOptions.key(key.bytes()).events().fromBeginning();
             int exitCode = new WatchNotices(console, true, options.timeout()).run(db, all, batch -> {
                 writes += batch.changes().size();
                 printer.print(batch);
@@ -72,9 +71,7 @@ public final class HistoryCommand extends LookupCommand {
         Table table = new Table();
         switch (output.form()) {
             case JSON -> console.out().println(Json.lines(Map.of("content", ContentJson.of(content))));
-            case RAW ->
-                ContentLines.each(
-                        content, "", (label, value) -> console.rawLine(ByteString.copyFrom(value.toByteArray())));
+            case RAW -> ContentLines.each(content, "", (label, value) -> console.rawLine(value));
             case TABLE -> ContentLines.each(content, "", (label, value) -> table.row(label, DisplayText.text(value)));
         }
         table.printTo(console.out());

@@ -166,7 +166,7 @@ public final class WatchCommand extends ConsoleCommand {
     }
 
     private WatchOptions changes() {
-        WatchOptions watch = key == null ? WatchOptions.prefix(prefix) : WatchOptions.key(writing.data(key));
+        WatchOptions watch = key == null ? WatchOptions.prefix(prefix) : WatchOptions.key(writing.bytes(key));
         watch = strict ? watch.strict() : watch;
         watch = events ? watch.events() : watch;
         watch = causal ? watch.causalEvents() : watch;

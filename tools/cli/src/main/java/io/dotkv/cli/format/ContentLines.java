@@ -1,13 +1,9 @@
 package io.dotkv.cli.format;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
-import io.dotkv.client.internal.ContentMessages;
-import io.dotkv.client.internal.Messages;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -33,14 +29,6 @@ public final class ContentLines {
         }
         new TreeMap<>(content.map())
                 .forEach((name, field) -> each(field, within + DisplayText.line(Bytes.of(name)) + " ", row));
-    }
-
-    public static void each(
-            io.dotkv.proto.replication.v1.Content content, String within, BiConsumer<String, ByteString> row) {
-        each(
-                ContentMessages.decode(content, Codec.binary()),
-                within,
-                (label, value) -> row.accept(label, Messages.of(value)));
     }
 
     /** The name of a type in commands. */

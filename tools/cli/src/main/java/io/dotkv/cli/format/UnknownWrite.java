@@ -1,16 +1,10 @@
 package io.dotkv.cli.format;
 
 import io.dotkv.client.call.UnknownOutcomeException;
-import io.dotkv.client.internal.CallFailed;
 
 /** A write with an unknown outcome, with the command that resolves it. */
 public final class UnknownWrite extends Exception {
     private final String reason;
-
-    public UnknownWrite(CallFailed failure, String requestId) {
-        super(sentence(failure.sentence(), requestId), failure);
-        this.reason = failure.reason();
-    }
 
     public UnknownWrite(UnknownOutcomeException failure, String requestId) {
         super(sentence(String.valueOf(failure.getMessage()), requestId), failure);

@@ -3,13 +3,13 @@ package io.dotkv.cli.keys;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.base.Splitter;
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.transfer.BadLine;
 import io.dotkv.cli.transfer.TextInput;
 import io.dotkv.cli.transfer.TsvWarnings;
+import io.dotkv.client.data.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,13 +24,13 @@ import java.util.function.Consumer;
  *
  * @param value empty unless the command is a put
  */
-public record BatchItem(ByteString key, ByteString value) {
+public record BatchItem(Bytes key, Bytes value) {
     private static final int MAX_FILE_BYTES = 16 << 20;
     private static final int MAX_LINES = 500_000;
 
     public static List<BatchItem> ofKeys(List<String> keys, KeyForm form) {
         return keys.stream()
-                .map(key -> new BatchItem(form.bytes(key), ByteString.EMPTY))
+                .map(key -> new BatchItem(form.bytes(key), Bytes.EMPTY))
                 .toList();
     }
 
@@ -41,7 +41,7 @@ public record BatchItem(ByteString key, ByteString value) {
         for (int index = 0; index < words.size(); index += 2) {
             String value = words.get(index + 1);
             refuse(value.equals("-"), "only the value of a single key can be read from standard input");
-            items.add(new BatchItem(form.bytes(words.get(index)), ByteString.copyFromUtf8(value)));
+            items.add(new BatchItem(form.bytes(words.get(index)), Bytes.of(value)));
         }
         return items;
     }
@@ -51,8 +51,8 @@ public record BatchItem(ByteString key, ByteString value) {
             throws IOException {
         TsvWarnings warnings = new TsvWarnings(warn);
         return read(file, in, false, (number, line) -> {
-            warnings.lookAtKey(number, ByteString.copyFromUtf8(line));
-            return new BatchItem(form.bytes(line), ByteString.EMPTY);
+            warnings.lookAtKey(number, Bytes.of(line));
+            return new BatchItem(form.bytes(line), Bytes.EMPTY);
         });
     }
 
@@ -64,8 +64,8 @@ public record BatchItem(ByteString key, ByteString value) {
             int tab = line.indexOf('\t');
             refuse(tab < 0, "there is no tab between key and value");
             String key = line.substring(0, tab);
-            ByteString value = ByteString.copyFromUtf8(line.substring(tab + 1));
-            warnings.look(number, ByteString.copyFromUtf8(key), value);
+            Bytes value = Bytes.of(line.substring(tab + 1));
+            warnings.look(number, Bytes.of(key), value);
             return new BatchItem(form.bytes(key), value);
         });
     }
@@ -73,14 +73,16 @@ public record BatchItem(ByteString key, ByteString value) {
     private static List<BatchItem> read(
             Path file, InputStream in, boolean hasValues, BiFunction<Integer, String, BatchItem> parse)
             throws IOException {
-        ByteString bytes = ByteString.copyFrom(bytes(file, in));
-        refuse(bytes.size() > MAX_FILE_BYTES, "the input has more than 16 MiB; split it, or use dotkv load");
-        refuse(!bytes.isValidUtf8(), "the input is not UTF-8; use --raw-key for binary keys");
+        byte[] bytes = bytes(file, in);
+        refuse(bytes.length > MAX_FILE_BYTES, "the input has more than 16 MiB; split it, or use dotkv load");
+        String text = Bytes.copyOf(bytes)
+                .text()
+                .orElseThrow(() -> new UsageException("the input is not UTF-8; use --raw-key for binary keys"));
         List<BatchItem> items = new ArrayList<>();
         int number = 0;
-        for (String line : Splitter.onPattern("\r?\n").split(bytes.toStringUtf8())) {
+        for (String line : Splitter.onPattern("\r?\n").split(text)) {
             number++;
-            if (line.isEmpty() || (hasValues && TextInput.isEmptyLine(ByteString.copyFromUtf8(line)))) {
+            if (line.isEmpty() || (hasValues && TextInput.isEmptyLine(Bytes.of(line)))) {
                 continue;
             }
             refuse(number > MAX_LINES, "the input has more than " + MAX_LINES + " lines; split it, or use dotkv load");

@@ -4,8 +4,12 @@ import io.dotkv.cli.api.LevelOption;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Consistency;
+import io.dotkv.cli.option.WriteOptions;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.keys.Keys;
+import io.dotkv.client.types.Types;
 import picocli.CommandLine.Mixin;
 
 /** The options of commands that read or write keys and print an answer. */
@@ -19,15 +23,28 @@ public final class CallOptions {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    public Consistency consistency() {
-        return level.message();
-    }
-
     public Output form() {
         return output.form();
     }
 
-    public Client openClient() {
-        return client.openClient();
+    public DotKv open() {
+        return client.open();
+    }
+
+    public Keys<Bytes, Bytes> keys(DotKv db) {
+        return db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
+    }
+
+    /** Without {@code --sloppy}, the setting of the node applies. */
+    public Keys<Bytes, Bytes> keys(DotKv db, WriteOptions write) {
+        return write.isSloppy() ? keys(db).withSloppyQuorum(true) : keys(db);
+    }
+
+    public Types<Bytes, Bytes> types(DotKv db) {
+        return db.types(Codec.binary(), Codec.binary()).withConsistency(level.level());
+    }
+
+    public Types<Bytes, Bytes> types(DotKv db, WriteOptions write) {
+        return write.isSloppy() ? types(db).withSloppyQuorum(true) : types(db);
     }
 }

@@ -1,22 +1,20 @@
 package io.dotkv.cli.keys;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.option.KeyForm;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.CombineSetsRequest;
-import io.dotkv.proto.replication.v1.CombineSetsResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.SetOperand;
-import io.dotkv.proto.replication.v1.SetOperation;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.types.SetOperand;
+import io.dotkv.client.types.SetOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,29 +62,18 @@ public final class CombineCommand extends ConsoleCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        CombineSetsRequest.Builder request = CombineSetsRequest.newBuilder()
-                .setOperation(SetOperation.valueOf(operation.name()))
-                .setConsistency(options.consistency())
-                .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES);
-        for (String key : keys) {
-            request.addSets(
-                    SetOperand.newBuilder().setRawKey(writing.bytes(key)).setRemoveWins(removeWins));
-        }
-        try (Client client = options.openClient()) {
-            show(client.read(ReplicationServiceGrpc.getCombineSetsMethod(), request.build()));
+    public Integer call() {
+        List<SetOperand<Bytes>> sets = keys.stream()
+                .map(key -> new SetOperand<>(writing.bytes(key), removeWins))
+                .toList();
+        try (DotKv db = options.open()) {
+            Set<Bytes> elements = options.types(db).combineSets(SetOperation.valueOf(operation.name()), sets);
+            switch (options.form()) {
+                case JSON -> console.out().println(Json.lines(Map.of("set", ContentJson.OUTPUT.set(elements))));
+                case RAW -> elements.forEach(console::rawLine);
+                case TABLE -> elements.forEach(element -> console.out().println(DisplayText.line(element)));
+            }
         }
         return ExitCode.OK;
-    }
-
-    private void show(CombineSetsResponse response) {
-        List<ByteString> elements =
-                new ArrayList<>(response.getSet().getElementsList().asByteStringList());
-        elements.addAll(response.getSet().getRawElementsList());
-        switch (options.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW -> elements.forEach(console::rawLine);
-            case TABLE -> elements.forEach(element -> console.out().println(DisplayText.line(element)));
-        }
     }
 }

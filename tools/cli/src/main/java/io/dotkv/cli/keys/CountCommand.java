@@ -6,15 +6,15 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
-import io.dotkv.cli.transfer.KeyScan;
-import io.dotkv.cli.transfer.StrictKeyScan;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Form;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.keys.Scan;
+import io.dotkv.client.strict.StrictScan;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,18 +48,21 @@ public final class CountCommand extends ConsoleCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(limit < 0, "--limit is 0 or more, not " + limit);
-        try (Client client = options.openClient()) {
+        try (DotKv db = options.open()) {
             long keys;
             try (Progress progress = new Progress(console)) {
                 long most = limit == 0 ? Long.MAX_VALUE : limit;
-                keys = strict.isGiven()
-                        ? new StrictKeyScan(client, prefix.bytes())
-                                .count(most, counted -> progress.keys(counted, "counted"))
-                        : new KeyScan(client, options.consistency(), prefix.bytes(), Form.RAW)
-                                .within(range.start(), range.end(), false)
-                                .count(most, counted -> progress.keys(counted, "counted"));
+                LongPredicate goesOn = counted -> {
+                    progress.keys(Math.min(counted, most), "counted");
+                    return counted < most;
+                };
+                keys = Math.min(
+                        most,
+                        strict.isGiven()
+                                ? countStrict(db, goesOn)
+                                : options.keys(db).count(range.of(Scan.prefix(prefix.text())), goesOn));
             }
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of((Object) Map.of("keys", keys)));
@@ -68,5 +71,14 @@ public final class CountCommand extends ConsoleCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    private long countStrict(DotKv db, LongPredicate goesOn) {
+        var pages = PageCursor.of(StrictScan.prefix(prefix.text()), StrictScan::after, db.strict()::keyPage);
+        long keys = 0;
+        do {
+            keys += pages.next().size();
+        } while (pages.hasNext() && goesOn.test(keys));
+        return keys;
     }
 }

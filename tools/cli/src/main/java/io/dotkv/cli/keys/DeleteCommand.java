@@ -3,7 +3,6 @@ package io.dotkv.cli.keys;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.primitives.Booleans;
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
@@ -13,11 +12,12 @@ import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.NonEmptyText;
 import io.dotkv.cli.option.WriteOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.DeleteRequest;
-import io.dotkv.proto.replication.v1.DeleteResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.keys.Context;
+import io.dotkv.client.keys.DeleteOptions;
+import io.dotkv.client.keys.DeleteResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public final class DeleteCommand extends WriteCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed, UnknownWrite, IOException, InterruptedException {
+    public Integer call() throws UnknownWrite, IOException, InterruptedException {
         refuse(
                 Booleans.countTrue(!keys.isEmpty(), prefix != null, keyFile != null) != 1,
                 "give either KEY or --prefix TEXT or --keys FILE");
@@ -93,37 +93,30 @@ public final class DeleteCommand extends WriteCommand {
                 : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
         if (keys.size() != 1) {
             refuse(!context.isEmpty(), "--context applies to one key");
-            return new ManyKeys(console, options).delete(items, this::request, write);
+            return new ManyKeys(console, options).delete(items, write);
         }
-        DeleteRequest request = request(items.getFirst(), write.requestId());
-        try (Client client = options.openClient()) {
-            show(keys.getFirst(), write.call(client, ReplicationServiceGrpc.getDeleteMethod(), request));
+        DeleteOptions named = DeleteOptions.DEFAULT.withRequestId(write.requestId());
+        DeleteOptions asked = context.isEmpty() ? named : named.withContext(Context.parse(context));
+        try (DotKv db = options.open()) {
+            show(
+                    keys.getFirst(),
+                    write.write(
+                            db,
+                            its -> options.keys(its, write)
+                                    .delete(items.getFirst().key(), asked)));
         }
         return ExitCode.OK;
     }
 
-    private DeleteRequest request(BatchItem item, String requestId) {
-        DeleteRequest.Builder request = DeleteRequest.newBuilder()
-                .setRawKey(item.key())
-                .setContext(context)
-                .setConsistency(options.consistency())
-                .setRequestId(requestId);
-        if (write.isSloppy()) {
-            request.setSloppy(true);
-        }
-        return request.build();
-    }
-
-    private int deleteAll(String beginning) throws CallFailed, IOException, InterruptedException {
+    private int deleteAll(String beginning) throws IOException, InterruptedException {
         refuse(
                 writing.isGiven() || !context.isEmpty() || write.isNamed() || write.isSloppy(),
                 "--raw-key, --context, --request-id and --sloppy apply to one key and cannot be combined with --prefix");
         refuse(
                 !yes && !dryRun && !console.screen().reads(),
                 "--prefix deletes many keys, and there is no terminal to ask for confirmation: add --yes");
-        try (Client client = options.openClient()) {
-            PrefixDeletion deletion =
-                    new PrefixDeletion(console, client, options.consistency(), ByteString.copyFromUtf8(beginning));
+        try (DotKv db = options.open()) {
+            PrefixDeletion deletion = new PrefixDeletion(console, options.keys(db), Bytes.of(beginning));
             if (dryRun) {
                 deletion.preview(options.form());
                 return ExitCode.OK;
@@ -132,7 +125,7 @@ public final class DeleteCommand extends WriteCommand {
                 console.say("nothing was deleted.");
                 return ExitCode.REFUSED;
             }
-            long deleted = deletion.run();
+            long deleted = deletion.run(options.keys(db.withRetry(Retry.ROUNDS)).async());
             switch (options.form()) {
                 case JSON -> console.out().println(Json.of((Object) Map.of("deleted", deleted)));
                 case RAW -> console.out().println(deleted);
@@ -142,16 +135,16 @@ public final class DeleteCommand extends WriteCommand {
         return ExitCode.OK;
     }
 
-    private void show(String one, DeleteResponse response) {
+    private void show(String one, DeleteResult result) {
         switch (options.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW -> console.out().println(response.getContext());
+            case JSON -> console.out().println(Json.lines(KeyJson.delete(result)));
+            case RAW -> console.out().println(result.context());
             case TABLE ->
                 new Table()
                         .row("deleted", DisplayText.line(one))
-                        .row("on", WriteOptions.nodes(response.getAcknowledgedByList(), response.getFallbacksList()))
-                        .row("replaced", DisplayText.count(response.getReplaced(), "value", "values"))
-                        .row("context", response.getContext())
+                        .row("on", WriteOptions.nodes(result.acknowledgedBy(), result.fallbacks()))
+                        .row("replaced", DisplayText.count(result.replaced(), "value", "values"))
+                        .row("context", result.context().toString())
                         .printTo(console.out());
         }
     }

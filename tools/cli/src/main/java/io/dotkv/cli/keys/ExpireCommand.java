@@ -6,11 +6,11 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.KeyArgument;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.ExpireRequest;
-import io.dotkv.proto.replication.v1.ExpireResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.keys.ExpireResult;
+import io.dotkv.client.keys.Keys;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,28 +25,23 @@ public abstract class ExpireCommand extends WriteCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        try (Client client = options.openClient()) {
-            ExpireResponse response = client.write(
-                    ReplicationServiceGrpc.getExpireMethod(),
-                    request()
-                            .setRawKey(key.bytes())
-                            .setConsistency(options.consistency())
-                            .build());
+    public Integer call() {
+        try (DotKv db = options.open()) {
+            ExpireResult result = change(options.keys(db), key.bytes());
             switch (options.form()) {
-                case JSON -> console.out().println(Json.of(response));
+                case JSON -> console.out().println(Json.lines(Map.of("acknowledgedBy", result.acknowledgedBy())));
                 case RAW -> {}
                 case TABLE ->
                     new Table()
                             .row("changed", key.toString())
-                            .row("on", String.join(", ", response.getAcknowledgedByList()))
+                            .row("on", String.join(", ", result.acknowledgedBy()))
                             .printTo(console.out());
             }
         }
         return ExitCode.OK;
     }
 
-    abstract ExpireRequest.Builder request();
+    abstract ExpireResult change(Keys<Bytes, Bytes> keys, Bytes key);
 
     /** {@code dotkv expire}. */
     @Command(
@@ -57,11 +52,10 @@ public abstract class ExpireCommand extends WriteCommand {
         private ExpiryOptions expiry = new ExpiryOptions();
 
         @Override
-        ExpireRequest.Builder request() {
-            UsageException.refuse(!expiry.isGiven(), "give --ttl or --expires-at; dotkv persist removes the expiry");
-            ExpireRequest.Builder request = ExpireRequest.newBuilder();
-            expiry.set(request::setTtl, request::setExpiresAt);
-            return request;
+        ExpireResult change(Keys<Bytes, Bytes> keys, Bytes key) {
+            return expiry.apply(ttl -> keys.expire(key, ttl), time -> keys.expire(key, time))
+                    .orElseThrow(
+                            () -> new UsageException("give --ttl or --expires-at; dotkv persist removes the expiry"));
         }
     }
 
@@ -71,8 +65,8 @@ public abstract class ExpireCommand extends WriteCommand {
             description = {"Removes the expiry of a key.", BESIDE_WRITES})
     public static final class Remove extends ExpireCommand {
         @Override
-        ExpireRequest.Builder request() {
-            return ExpireRequest.newBuilder();
+        ExpireResult change(Keys<Bytes, Bytes> keys, Bytes key) {
+            return keys.persist(key);
         }
     }
 }

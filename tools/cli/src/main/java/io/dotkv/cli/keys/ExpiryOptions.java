@@ -1,11 +1,12 @@
 package io.dotkv.cli.keys;
 
-import com.google.protobuf.Timestamp;
-import com.google.protobuf.util.Durations;
 import io.dotkv.cli.api.UsageException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.function.Consumer;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,20 +21,12 @@ public final class ExpiryOptions {
             description = "Expire at this instant: 2030-01-31T12:00:00Z.")
     private @Nullable OffsetDateTime at;
 
-    public boolean isGiven() {
-        return ttl != null || at != null;
-    }
-
-    /** Sets the field of a request for the option that was given. */
-    public void set(Consumer<com.google.protobuf.Duration> setTtl, Consumer<Timestamp> setExpiresAt) {
+    /** What the function for the given option makes of it; nothing if neither is given. */
+    public <T> Optional<T> apply(Function<Duration, T> after, Function<Instant, T> until) {
         UsageException.refuse(ttl != null && at != null, "give either --ttl or --expires-at");
         if (ttl != null) {
-            setTtl.accept(Durations.fromMillis(ttl.toMillis()));
-        } else if (at != null) {
-            setExpiresAt.accept(Timestamp.newBuilder()
-                    .setSeconds(at.toEpochSecond())
-                    .setNanos(at.getNano())
-                    .build());
+            return Optional.of(after.apply(ttl.truncatedTo(ChronoUnit.MILLIS)));
         }
+        return Optional.ofNullable(at).map(OffsetDateTime::toInstant).map(until);
     }
 }

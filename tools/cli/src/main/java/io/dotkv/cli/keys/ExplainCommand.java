@@ -1,6 +1,5 @@
 package io.dotkv.cli.keys;
 
-import com.google.protobuf.Timestamp;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
@@ -9,16 +8,11 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.KeyArgument;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Contact;
-import io.dotkv.proto.replication.v1.ExplainRequest;
-import io.dotkv.proto.replication.v1.ExplainResponse;
-import io.dotkv.proto.replication.v1.KeyReplica;
-import io.dotkv.proto.replication.v1.KeyValue;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.Vote;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.keys.Explanation;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -53,52 +47,51 @@ public final class ExplainCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        ExplainRequest request =
-                ExplainRequest.newBuilder().setRawKey(key.bytes()).build();
-        try (Client client = options.openClient()) {
-            ExplainResponse response = client.read(ReplicationServiceGrpc.getExplainMethod(), request);
+    public Integer call() {
+        Bytes bytes = key.bytes();
+        try (DotKv db = options.open()) {
+            Explanation<Bytes> explanation =
+                    db.keys(Codec.binary(), Codec.binary()).explain(bytes);
             switch (output.form()) {
-                case JSON -> console.out().println(Json.of(response));
-                case RAW -> response.getFindingsList().forEach(console.out()::println);
-                case TABLE -> table(response);
+                case JSON -> console.out().println(Json.lines(KeyJson.explanation(explanation)));
+                case RAW -> explanation.findings().forEach(console.out()::println);
+                case TABLE -> table(explanation);
             }
             return ExitCode.OK;
         }
     }
 
-    private void table(ExplainResponse response) {
+    private void table(Explanation<Bytes> explanation) {
         Table head = new Table().row("key", key.toString());
         head.row(
                 "partition",
-                response.getPartition() + ", on "
-                        + response.getReplicasList().stream()
-                                .map(KeyReplica::getNode)
+                explanation.partition() + ", on "
+                        + explanation.replicas().stream()
+                                .map(Explanation.Replica::node)
                                 .collect(Collectors.joining(", ")));
-        response.getReplicasList().forEach(replica -> head.row(replica.getNode(), words(replica)));
+        explanation.replicas().forEach(replica -> head.row(replica.node(), words(replica)));
         head.printTo(console.out());
-        for (KeyValue value : response.getValuesList()) {
+        for (Explanation.Placement<Bytes> value : explanation.values()) {
             console.out().println();
             Table table =
-                    new Table().row("value", DisplayText.text(DisplayText.bytes(value.getValue()), full.room(console)));
-            table.row("event", value.getValue().getDot());
+                    new Table().row("value", DisplayText.text(value.stored().value(), full.room(console)));
+            table.row("event", value.stored().dot());
             table.row(
                     "written",
-                    DisplayText.time(value.getValue().getWrittenAt()) + ", "
-                            + age(value.getValue().getWrittenAt()) + ", by " + value.getTakenBy());
-            if (value.getValue().hasExpiresAt()) {
-                table.row(
-                        "expires", DisplayText.time(value.getValue().getExpiresAt()) + "; reads omit it from then on");
-            }
-            table.row("size", DisplayText.count(value.getValueBytes(), "byte", "bytes"));
-            table.row("on", String.join(", ", value.getOnList()));
-            rowOf(table, "missing on", value.getMissingOnList());
-            rowOf(table, "replaced on", value.getReplacedOnList());
-            rowOf(table, "concurrent with", value.getConcurrentWithList());
+                    DisplayText.time(value.stored().writtenAt()) + ", "
+                            + age(value.stored().writtenAt()) + ", by " + value.takenBy());
+            value.stored()
+                    .expiresAt()
+                    .ifPresent(time -> table.row("expires", DisplayText.time(time) + "; reads omit it from then on"));
+            table.row("size", DisplayText.count(value.valueBytes(), "byte", "bytes"));
+            table.row("on", String.join(", ", value.on()));
+            rowOf(table, "missing on", value.missingOn());
+            rowOf(table, "replaced on", value.replacedOn());
+            rowOf(table, "concurrent with", value.concurrentWith());
             table.printTo(console.out());
         }
         console.out().println();
-        response.getFindingsList().forEach(console.out()::println);
+        explanation.findings().forEach(console.out()::println);
     }
 
     private static void rowOf(Table table, String name, List<String> items) {
@@ -107,27 +100,29 @@ public final class ExplainCommand extends ConsoleCommand {
         }
     }
 
-    private static String words(KeyReplica replica) {
-        if (replica.getContact() != Contact.REACHED) {
-            return "not known: " + replica.getTrouble();
-        }
-        String more = replica.getValues() > replica.getDotsCount() ? ", …" : "";
-        String values = replica.getValues() == 0
-                ? ""
-                : DisplayText.count(replica.getValues(), "value", "values") + " ("
-                        + String.join(", ", replica.getDotsList()) + more + "), "
-                        + DisplayText.count(replica.getValueBytes(), "byte", "bytes");
-        String parts = replica.getParts() == 0
-                ? ""
-                : DisplayText.count(replica.getParts(), "part of data types", "parts of data types");
-        String what = replica.getPresence() == Presence.NOT_FOUND
-                ? "no value"
-                : values + (values.isEmpty() || parts.isEmpty() ? "" : "; ") + parts;
-        return replica.getVote() == Vote.DOES_NOT_VOTE ? what + "; does not vote" : what;
+    private static String words(Explanation.Replica replica) {
+        return replica.state()
+                .map(ExplainCommand::words)
+                .orElseGet(() -> "not known: " + replica.trouble().orElse(""));
     }
 
-    private static String age(Timestamp written) {
-        long millis = System.currentTimeMillis() - (written.getSeconds() * 1000 + written.getNanos() / 1_000_000);
+    private static String words(Explanation.State replica) {
+        String more = replica.values() > replica.dots().size() ? ", …" : "";
+        String values = replica.values() == 0
+                ? ""
+                : DisplayText.count(replica.values(), "value", "values") + " ("
+                        + String.join(", ", replica.dots()) + more + "), "
+                        + DisplayText.count(replica.valueBytes(), "byte", "bytes");
+        String parts = replica.parts() == 0
+                ? ""
+                : DisplayText.count(replica.parts(), "part of data types", "parts of data types");
+        String what =
+                !replica.isFound() ? "no value" : values + (values.isEmpty() || parts.isEmpty() ? "" : "; ") + parts;
+        return replica.votes() ? what : what + "; does not vote";
+    }
+
+    private static String age(Instant written) {
+        long millis = System.currentTimeMillis() - written.toEpochMilli();
         return millis < 0 ? "in the future by this machine's clock" : DisplayText.span(millis) + " ago";
     }
 }

@@ -3,27 +3,25 @@ package io.dotkv.cli.keys;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import com.google.common.primitives.Booleans;
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
+import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.NonEmptyText;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.GetRequest;
-import io.dotkv.proto.replication.v1.GetResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.Value;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.keys.Context;
+import io.dotkv.client.keys.GetOptions;
+import io.dotkv.client.keys.GetResult;
+import io.dotkv.client.keys.StoredValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -88,88 +86,75 @@ public final class GetCommand extends ConsoleCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed, IOException {
+    public Integer call() throws IOException {
         refuse(
                 Booleans.countTrue(!keys.isEmpty(), prefix != null, keyFile != null) != 1,
                 "give either KEY or --prefix TEXT or --keys FILE");
         if (keys.size() == 1) {
-            return getOne(DisplayText.line(keys.getFirst()), request(writing.bytes(keys.getFirst())));
+            return getOne(DisplayText.line(keys.getFirst()), writing.bytes(keys.getFirst()));
         }
         refuse(!context.isEmpty(), "--context applies to one key");
         if (prefix != null) {
             refuse(monotonic || writing.isGiven(), "--monotonic and --raw-key cannot be combined with --prefix");
-            return new ManyKeys(console, options).getPrefix(ByteString.copyFromUtf8(prefix), full.room(console));
+            return new ManyKeys(console, options).getPrefix(Bytes.of(prefix), full.room(console));
         }
         List<BatchItem> items = keyFile == null
                 ? BatchItem.ofKeys(keys, writing)
                 : BatchItem.readKeys(keyFile, console.in(), writing, console::say);
-        return new ManyKeys(console, options).get(items, this::request, full.room(console));
+        return new ManyKeys(console, options).get(items, asked(), full.room(console));
     }
 
-    private GetRequest request(ByteString key) {
-        return GetRequest.newBuilder()
-                .setRawKey(key)
-                .setConsistency(options.consistency())
-                .setContext(context)
-                .setMonotonic(monotonic)
-                .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
-                .build();
+    private GetOptions asked() {
+        GetOptions asked = monotonic ? GetOptions.DEFAULT.monotonic() : GetOptions.DEFAULT;
+        return context.isEmpty() ? asked : asked.withContext(Context.parse(context));
     }
 
-    private int getOne(String key, GetRequest request) throws CallFailed, IOException {
-        try (Client client = options.openClient()) {
-            GetResponse response = client.read(ReplicationServiceGrpc.getGetMethod(), request);
+    private int getOne(String name, Bytes key) {
+        try (DotKv db = options.open()) {
+            GetResult<Bytes> result = options.keys(db).get(key, asked());
             switch (options.form()) {
-                case JSON -> console.out().println(Json.of(response));
-                case RAW -> raw(response);
-                case TABLE -> table(key, response);
+                case JSON -> console.out().println(Json.lines(KeyJson.get(result, result.answeredBy())));
+                case RAW -> result.newest().ifPresent(value -> console.bytes().writeBytes(value.toByteArray()));
+                case TABLE -> table(name, result);
             }
-            return verdict(key, response, () -> OtherKeySpace.strictHint(client, request.getRawKey()));
+            return verdict(name, result, () -> OtherKeySpace.strictHint(db, key));
         }
     }
 
-    private int verdict(String key, GetResponse response, Supplier<String> hint) {
-        return switch (response.getValuesCount()) {
+    private int verdict(String key, GetResult<Bytes> result, Supplier<String> hint) {
+        return switch (result.stored().size()) {
             case 0 -> {
                 console.say(
-                        response.getTypesCount() == 0
+                        result.types().isEmpty()
                                 ? key + " has no value: it was never written, was deleted, or has expired." + hint.get()
-                                : key + " has no plain value, but " + types(response) + ": write \"dotkv read " + key
+                                : key + " has no plain value, but " + types(result) + ": write \"dotkv read " + key
                                         + "\".");
                 yield ExitCode.NOT_FOUND;
             }
             case 1 -> ExitCode.OK;
             default -> {
-                console.say(key + " has " + response.getValuesCount()
+                console.say(key + " has " + result.stored().size()
                         + " concurrent values (siblings); merge them, and put the result with --context.");
                 yield ExitCode.CONFLICT;
             }
         };
     }
 
-    private static String types(GetResponse response) {
-        return response.getTypesList().stream()
-                .map(type -> "a " + type.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+    private static String types(GetResult<Bytes> result) {
+        return result.types().stream()
+                .map(type -> "a " + ContentLines.name(type))
                 .collect(Collectors.joining(" and "));
     }
 
-    private void raw(GetResponse response) throws IOException {
-        if (response.getValuesCount() > 0) {
-            DisplayText.bytes(response.getValues(0)).writeTo(console.bytes());
-        }
-    }
-
-    private void table(String key, GetResponse response) {
+    private void table(String key, GetResult<Bytes> result) {
         Table table = new Table().row("key", key);
-        for (Value value : response.getValuesList()) {
-            table.row("value", DisplayText.text(DisplayText.bytes(value), full.room(console)));
-            table.row("written", DisplayText.time(value.getWrittenAt()) + " by " + value.getDot());
-            if (value.hasExpiresAt()) {
-                table.row("expires", DisplayText.time(value.getExpiresAt()));
-            }
+        for (StoredValue<Bytes> value : result.stored()) {
+            table.row("value", DisplayText.text(value.value(), full.room(console)));
+            table.row("written", DisplayText.time(value.writtenAt()) + " by " + value.dot());
+            value.expiresAt().ifPresent(time -> table.row("expires", DisplayText.time(time)));
         }
-        table.row("read from", String.join(", ", response.getAnsweredByList()));
-        table.row("context", response.getContext());
+        table.row("read from", String.join(", ", result.answeredBy()));
+        table.row("context", result.context().toString());
         table.printTo(console.out());
     }
 }

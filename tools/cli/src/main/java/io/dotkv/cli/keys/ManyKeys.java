@@ -2,32 +2,26 @@ package io.dotkv.cli.keys;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
+import com.google.common.collect.Maps;
 import io.dotkv.cli.api.Console;
-import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.option.WriteOptions;
-import io.dotkv.cli.transfer.KeyScan;
-import io.dotkv.client.internal.BatchMethod;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.KeyResult;
-import io.dotkv.client.internal.RetryDecision;
-import io.dotkv.proto.replication.v1.DeleteRequest;
-import io.dotkv.proto.replication.v1.Entry;
-import io.dotkv.proto.replication.v1.Form;
-import io.dotkv.proto.replication.v1.GetRequest;
-import io.dotkv.proto.replication.v1.GetResponse;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.PutRequest;
-import java.util.HashSet;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.call.UnknownOutcomeException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.keys.DeleteOptions;
+import io.dotkv.client.keys.GetOptions;
+import io.dotkv.client.keys.KeyEntry;
+import io.dotkv.client.keys.KeyResult;
+import io.dotkv.client.keys.PutOptions;
+import io.dotkv.client.keys.Scan;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /** Runs one command for several keys, batch after batch. Each method returns the exit code. */
 public final class ManyKeys {
@@ -48,25 +42,23 @@ public final class ManyKeys {
     }
 
     /** Shows at most {@code room} characters of each value. */
-    public int get(List<BatchItem> items, Function<ByteString, GetRequest> request, int room) throws CallFailed {
+    public int get(List<BatchItem> items, GetOptions asked, int room) {
         return run(
-                BatchMethod.GET,
                 items,
-                index -> request.apply(items.get(index).key()),
-                false,
-                (key, response) -> output.read(key, response, room));
+                (db, batch) -> options.keys(db).getMany(batch.keySet(), _ -> asked),
+                (key, result) -> output.read(key, result, result.answeredBy(), room));
     }
 
     /** The same for all keys with a prefix that have a plain value. */
-    public int getPrefix(ByteString prefix, int room) throws CallFailed {
+    public int getPrefix(Bytes prefix, int room) {
         long keys = 0;
-        try (Client client = options.openClient()) {
-            KeyScan scan = new KeyScan(client, options.consistency(), prefix, Form.FORM_UNSPECIFIED);
-            while (scan.hasNext()) {
-                for (Entry entry : scan.next()) {
-                    if (entry.getValuesCount() > 0) {
+        try (DotKv db = options.open()) {
+            for (var pages = PageCursor.of(Scan.prefix(prefix), Scan::after, options.keys(db)::page);
+                    pages.hasNext(); ) {
+                for (KeyEntry<Bytes, Bytes> entry : pages.next()) {
+                    if (entry.isFound()) {
                         keys++;
-                        output.read(DisplayText.keyBytes(entry), asGet(entry), room);
+                        output.read(entry.key(), entry, List.of(), room);
                     }
                 }
                 output.flush();
@@ -75,105 +67,88 @@ public final class ManyKeys {
                 console.say("no key with this prefix has a plain value.");
                 return ExitCode.NOT_FOUND;
             }
-            return output.end(client, keys);
+            return output.end(db, keys);
         }
     }
 
-    private static GetResponse asGet(Entry entry) {
-        return GetResponse.newBuilder()
-                .setPresence(Presence.FOUND)
-                .addAllValues(entry.getValuesList())
-                .setContext(entry.getContext())
-                .addAllTypesValue(entry.getTypesValueList())
-                .addAllLeftOut(entry.getLeftOutList())
-                .build();
-    }
-
-    /** The function makes the request of an item with a request id. */
-    public int put(List<BatchItem> items, BiFunction<BatchItem, String, PutRequest> request, WriteOptions write)
-            throws CallFailed {
-        return write(BatchMethod.PUT, items, request, write, (key, response) -> output.put(key, response));
-    }
-
-    /** The function makes the request of an item with a request id. */
-    public int delete(List<BatchItem> items, BiFunction<BatchItem, String, DeleteRequest> request, WriteOptions write)
-            throws CallFailed {
+    public int put(List<BatchItem> items, PutOptions asked, WriteOptions write) {
         return write(
-                BatchMethod.DELETE,
                 items,
-                request,
                 write,
-                (key, response) -> output.written(key, response, response.getContextBytes(), "deleted"));
+                (db, batch) -> options.keys(db, write)
+                        .putMany(
+                                Maps.transformValues(
+                                        batch, index -> items.get(index).value()),
+                                key -> asked.withRequestId(write.requestId() + "/" + batch.get(key))),
+                output::put);
     }
 
-    private <Q, B, A, R> int write(
-            BatchMethod<Q, B, A, R> method,
-            List<BatchItem> items,
-            BiFunction<BatchItem, String, Q> request,
-            WriteOptions write,
-            BiConsumer<ByteString, R> show)
-            throws CallFailed {
+    public int delete(List<BatchItem> items, WriteOptions write) {
+        return write(
+                items,
+                write,
+                (db, batch) -> options.keys(db, write)
+                        .deleteMany(
+                                batch.keySet(),
+                                key -> DeleteOptions.DEFAULT.withRequestId(write.requestId() + "/" + batch.get(key))),
+                output::deleted);
+    }
+
+    /** Sends one batch. */
+    private interface Sender<R> {
+        /** @param batch its keys in order, each with its index among all items */
+        List<KeyResult<Bytes, R>> send(DotKv db, Map<Bytes, Integer> batch);
+    }
+
+    private <R> int write(List<BatchItem> items, WriteOptions write, Sender<R> sender, BiConsumer<Bytes, R> show) {
         String id = write.requestId();
         refuse(
                 id.length() > MAX_REQUEST_ID,
                 "--request-id has up to " + MAX_REQUEST_ID + " characters for several keys");
         try {
             return run(
-                    method, items, index -> request.apply(items.get(index), id + "/" + index), write.isRetried(), show);
-        } catch (CallFailed failure) {
-            if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
-                console.say("to resolve unknown outcomes, repeat the same command with --request-id " + id + ".");
-            }
+                    items,
+                    (db, batch) -> sender.send(write.isRetried() ? db.withRetry(Retry.ROUNDS) : db, batch),
+                    show);
+        } catch (UnknownOutcomeException failure) {
+            console.say("to resolve unknown outcomes, repeat the same command with --request-id " + id + ".");
             throw failure;
         }
     }
 
-    private <Q, B, A, R> int run(
-            BatchMethod<Q, B, A, R> method,
-            List<BatchItem> items,
-            IntFunction<Q> request,
-            boolean untilKnown,
-            BiConsumer<ByteString, R> show)
-            throws CallFailed {
-        try (Client client = options.openClient()) {
+    private <R> int run(List<BatchItem> items, Sender<R> sender, BiConsumer<Bytes, R> show) {
+        try (DotKv db = options.open()) {
             int next = 0;
             boolean isAvailable = true;
             while (next < items.size() && isAvailable) {
-                List<Q> batch = IntStream.range(next, endOfBatch(items, next))
-                        .mapToObj(request)
-                        .toList();
                 isAvailable = false;
-                for (KeyResult<R> result : method.call(client, batch, untilKnown)) {
-                    ByteString key = items.get(next++).key();
-                    switch (result) {
-                        case KeyResult.Done<R>(R response) -> {
-                            show.accept(key, response);
-                            isAvailable = true;
-                        }
-                        case KeyResult.Failed<R>(CallFailed failure) -> {
-                            output.failed(key, failure);
-                            isAvailable |= failure.verdict() == RetryDecision.REFUSED;
-                        }
-                    }
+                for (KeyResult<Bytes, R> result : sender.send(db, batch(items, next))) {
+                    next++;
+                    result.failure()
+                            .ifPresentOrElse(
+                                    failure -> output.failed(result.key(), failure),
+                                    () -> show.accept(result.key(), result.get()));
+                    isAvailable |= result.failure()
+                            .map(RefusedException.class::isInstance)
+                            .orElse(true);
                 }
                 output.flush();
             }
-            return output.end(client, items.size());
+            return output.end(db, items.size());
         }
     }
 
     /** A batch ends before a key that it already has, because its operations have no order. */
-    private static int endOfBatch(List<BatchItem> items, int first) {
-        Set<ByteString> keys = new HashSet<>();
+    private static Map<Bytes, Integer> batch(List<BatchItem> items, int first) {
+        Map<Bytes, Integer> batch = new LinkedHashMap<>();
         long bytes = 0;
-        int end = first;
-        while (end < items.size()
-                && keys.size() < BATCH_KEYS
+        int index = first;
+        while (index < items.size()
+                && batch.size() < BATCH_KEYS
                 && bytes < BATCH_BYTES
-                && keys.add(items.get(end).key())) {
-            bytes += items.get(end).value().size();
-            end++;
+                && batch.putIfAbsent(items.get(index).key(), index) == null) {
+            bytes += items.get(index++).value().size();
         }
-        return end;
+        return batch;
     }
 }

@@ -2,7 +2,6 @@ package io.dotkv.cli.keys;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
@@ -14,11 +13,12 @@ import io.dotkv.cli.option.KeyForm;
 import io.dotkv.cli.option.NonEmptyText;
 import io.dotkv.cli.option.ValueArgument;
 import io.dotkv.cli.option.WriteOptions;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.PutRequest;
-import io.dotkv.proto.replication.v1.PutResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.keys.Context;
+import io.dotkv.client.keys.GetResult;
+import io.dotkv.client.keys.PutOptions;
+import io.dotkv.client.keys.PutResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,72 +90,65 @@ public final class PutCommand extends ConditionalCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed, UnknownWrite, IOException {
+    public Integer call() throws UnknownWrite, IOException {
         refuse(words.isEmpty() == (pairFile == null), "give either KEY VALUE or --pairs FILE");
         if (pairFile != null || words.size() > 2) {
             return putMany();
         }
-        ByteString bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
-        PutRequest request = request(new BatchItem(writing.bytes(words.getFirst()), bytes), write.requestId());
-        try (Client client = options.openClient()) {
-            PutResponse response = write.call(client, ReplicationServiceGrpc.getPutMethod(), request);
-            if (response.getConditionFailed()) {
-                return conditionFailed(response);
+        Bytes bytes = source.read(words.size() == 2 ? words.get(1) : null, console.in());
+        Bytes key = writing.bytes(words.getFirst());
+        PutOptions asked = asked().withRequestId(write.requestId());
+        try (DotKv db = options.open()) {
+            PutResult<Bytes> result =
+                    write.write(db, its -> options.keys(its, write).put(key, bytes, asked));
+            if (result.conditionFailed()) {
+                return conditionFailed(result);
             }
-            show(response);
+            show(result);
         }
         return ExitCode.OK;
     }
 
-    private int putMany() throws CallFailed, IOException {
+    private int putMany() throws IOException {
         refuse(!context.isEmpty() || source.isGiven(), "--context and --file apply to one key");
         List<BatchItem> items = pairFile == null
                 ? BatchItem.ofPairs(words, writing)
                 : BatchItem.readPairs(pairFile, console.in(), writing, console::say);
-        return new ManyKeys(console, options).put(items, this::request, write);
+        return new ManyKeys(console, options).put(items, asked(), write);
     }
 
-    private PutRequest request(BatchItem item, String requestId) {
-        PutRequest.Builder request = PutRequest.newBuilder()
-                .setRawKey(item.key())
-                .setRawValue(item.value())
-                .setContext(context)
-                .setConsistency(options.consistency())
-                .setIfAbsent(ifAbsent)
-                .setIfFound(ifFound)
-                .setIfContext(ifContext)
-                .setRequestId(requestId);
-        expiry.set(request::setTtl, request::setExpiresAt);
-        if (write.isSloppy()) {
-            request.setSloppy(true);
-        }
-        return request.build();
+    private PutOptions asked() {
+        PutOptions asked = expiry.apply(PutOptions.DEFAULT::withTtl, PutOptions.DEFAULT::withExpiresAt)
+                .orElse(PutOptions.DEFAULT);
+        asked = context.isEmpty() ? asked : asked.withContext(Context.parse(context));
+        asked = ifAbsent ? asked.ifAbsent() : asked;
+        asked = ifFound ? asked.ifFound() : asked;
+        return ifContext ? asked.ifContext() : asked;
     }
 
-    private void show(PutResponse response) {
+    private void show(PutResult<Bytes> result) {
         switch (options.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW -> console.out().println(response.getContext());
+            case JSON -> console.out().println(Json.lines(KeyJson.put(result)));
+            case RAW -> console.out().println(result.context());
             case TABLE ->
                 new Table()
                         .row("stored", DisplayText.line(words.getFirst()))
-                        .row("on", WriteOptions.nodes(response.getAcknowledgedByList(), response.getFallbacksList()))
-                        .row("replaced", DisplayText.count(response.getReplaced(), "value", "values"))
-                        .row("context", response.getContext())
+                        .row("on", WriteOptions.nodes(result.acknowledgedBy(), result.fallbacks()))
+                        .row("replaced", DisplayText.count(result.replaced(), "value", "values"))
+                        .row("context", result.context().toString())
                         .printTo(console.out());
         }
     }
 
-    private int conditionFailed(PutResponse response) {
+    private int conditionFailed(PutResult<Bytes> result) {
         console.say("the condition does not hold; nothing was written.");
         if (options.form() == Output.JSON) {
-            show(response);
-        } else if (options.form() == Output.TABLE && response.hasCurrent()) {
+            show(result);
+        } else if (options.form() == Output.TABLE && result.current().isPresent()) {
+            GetResult<Bytes> current = result.current().get();
             Table table = new Table();
-            response.getCurrent()
-                    .getValuesList()
-                    .forEach(value -> table.row("value", DisplayText.text(DisplayText.bytes(value))));
-            table.row("context", response.getCurrent().getContext()).printTo(console.out());
+            current.values().forEach(value -> table.row("value", DisplayText.text(value)));
+            table.row("context", current.context().toString()).printTo(console.out());
         }
         return ExitCode.CONDITION_FAILED;
     }

@@ -2,7 +2,8 @@ package io.dotkv.cli.keys;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.keys.Scan;
 import picocli.CommandLine.Option;
 
 /** The options for the bounds of a scan. */
@@ -13,15 +14,11 @@ public final class RangeOptions {
     @Option(names = "--to", paramLabel = "TEXT", description = "Upper bound of the keys, exclusive.")
     private String to = "";
 
-    public ByteString start() {
-        ByteString start = ByteString.copyFromUtf8(from);
+    /** The scan within these bounds. */
+    public Scan of(Scan scan) {
         refuse(
-                !to.isEmpty() && ByteString.unsignedLexicographicalComparator().compare(start, end()) > 0,
+                !to.isEmpty() && Bytes.of(from).compareTo(Bytes.of(to)) > 0,
                 "--from is above --to; --from is always the lower bound");
-        return start;
-    }
-
-    public ByteString end() {
-        return ByteString.copyFromUtf8(to);
+        return scan.from(from).to(to);
     }
 }

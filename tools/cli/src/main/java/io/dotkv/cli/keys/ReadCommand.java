@@ -8,13 +8,9 @@ import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.option.KeyArgument;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.ReadRequest;
-import io.dotkv.proto.replication.v1.ReadResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.types.ReadResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -37,35 +33,29 @@ public final class ReadCommand extends LookupCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        ReadRequest request = ReadRequest.newBuilder()
-                .setRawKey(key.bytes())
-                .setConsistency(options.consistency())
-                .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
-                .build();
-        try (Client client = options.openClient()) {
-            ReadResponse response = client.read(ReplicationServiceGrpc.getReadMethod(), request);
+    public Integer call() {
+        Bytes bytes = key.bytes();
+        try (DotKv db = options.open()) {
+            ReadResult<Bytes> result = options.types(db).read(bytes);
             switch (options.form()) {
-                case JSON -> console.out().println(Json.of(response));
-                case RAW -> ContentLines.each(response.getContent(), "", (label, value) -> console.rawLine(value));
-                case TABLE -> table(response);
+                case JSON -> console.out().println(Json.lines(KeyJson.read(result)));
+                case RAW -> ContentLines.each(result.content(), "", (label, value) -> console.rawLine(value));
+                case TABLE -> table(result);
             }
-            if (response.getPresence() == Presence.FOUND) {
+            if (!result.content().isEmpty()) {
                 return ExitCode.OK;
             }
             console.say(key + " has nothing: it was never written, was deleted, or has expired."
-                    + OtherKeySpace.strictHint(client, key.bytes()));
+                    + OtherKeySpace.strictHint(db, bytes));
             return ExitCode.NOT_FOUND;
         }
     }
 
-    private void table(ReadResponse response) {
+    private void table(ReadResult<Bytes> result) {
         Table table = new Table().row("key", key.toString());
         ContentLines.each(
-                response.getContent(),
-                "",
-                (label, value) -> table.row(label, DisplayText.text(value, full.room(console))));
-        table.row("read from", String.join(", ", response.getAnsweredByList()));
+                result.content(), "", (label, value) -> table.row(label, DisplayText.text(value, full.room(console))));
+        table.row("read from", String.join(", ", result.answeredBy()));
         table.printTo(console.out());
     }
 }

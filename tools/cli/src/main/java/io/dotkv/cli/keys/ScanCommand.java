@@ -2,25 +2,26 @@ package io.dotkv.cli.keys;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
+import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.Output;
+import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.format.StrictJson;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
-import io.dotkv.cli.transfer.KeyScan;
-import io.dotkv.cli.transfer.StrictKeyScan;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Entry;
-import io.dotkv.proto.replication.v1.Form;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.keys.KeyEntry;
+import io.dotkv.client.keys.Keys;
+import io.dotkv.client.keys.Scan;
+import io.dotkv.client.strict.Strict;
+import io.dotkv.client.strict.StrictScan;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -40,6 +41,9 @@ import picocli.CommandLine.Option;
 public final class ScanCommand extends ConsoleCommand {
     /** Of each value on a line of its own: enough to recognise it. */
     private static final int ROOM_FOR_A_VALUE = 60;
+
+    private static final int LEAST_PAGE = 20;
+    private static final int PAGE = 1000;
 
     @Mixin
     private StrictOption strict = new StrictOption();
@@ -70,30 +74,37 @@ public final class ScanCommand extends ConsoleCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed {
+    public Integer call() {
         refuse(limit < 0, "--limit is 0 or more, not " + limit);
         boolean isStrict = strict.isGiven();
         boolean withoutValues = keysOnly || options.form() == Output.RAW;
-        try (Client client = options.openClient()) {
-            if (isStrict) {
-                StrictKeyScan scan = new StrictKeyScan(client, prefix.bytes()).keysOnly(withoutValues);
-                list(
-                        scan::hasNext,
-                        scan::next,
-                        entry -> new Line(entry.getKeyBytes(), () -> json(entry), () -> what(entry)));
-            } else {
-                Form form = options.form() == Output.JSON ? Form.FORM_UNSPECIFIED : Form.RAW;
-                KeyScan scan = new KeyScan(client, options.consistency(), prefix.bytes(), form)
-                        .within(range.start(), range.end(), reverse)
-                        .keysOnly(withoutValues)
-                        .expecting(wanted());
-                list(
-                        scan::hasNext,
-                        scan::next,
-                        entry -> new Line(DisplayText.keyBytes(entry), () -> json(entry), () -> what(entry)));
-            }
+        try (DotKv db = options.open()) {
+            list(
+                    isStrict
+                            ? strictLines(db.strict(Codec.binary()), withoutValues)
+                            : lines(options.keys(db), withoutValues));
         }
         return ExitCode.OK;
+    }
+
+    /** Reads small pages if few keys are wanted. One key more shows whether others follow. */
+    private PageCursor<Line> lines(Keys<Bytes, Bytes> keys, boolean withoutValues) {
+        Scan ascending =
+                range.of(Scan.prefix(prefix.text())).withPageSize(Math.clamp(wanted(), LEAST_PAGE, PAGE - 1) + 1);
+        Scan scan = reverse ? ascending.reversed() : ascending;
+        return withoutValues
+                ? PageCursor.of(scan, Scan::after, keys::keyPage).map(Line::of)
+                : PageCursor.of(scan, Scan::after, keys::page)
+                        .map(entry -> new Line(entry.key(), () -> KeyJson.entry(entry), () -> what(entry)));
+    }
+
+    private PageCursor<Line> strictLines(Strict<Bytes> keys, boolean withoutValues) {
+        StrictScan scan = StrictScan.prefix(prefix.text());
+        return withoutValues
+                ? PageCursor.of(scan, StrictScan::after, keys::keyPage).map(key -> Line.of(Bytes.of(key)))
+                : PageCursor.of(scan, StrictScan::after, keys::page)
+                        .map(entry -> new Line(
+                                Bytes.of(entry.key()), () -> StrictJson.of(entry), () -> shortened(entry.value())));
     }
 
     private long wanted() {
@@ -101,19 +112,19 @@ public final class ScanCommand extends ConsoleCommand {
     }
 
     /** A key in each form of output. */
-    private record Line(ByteString key, Supplier<String> json, Supplier<String> what) {}
-
-    private interface Pages<E> {
-        List<E> next() throws CallFailed;
+    private record Line(Bytes key, Supplier<Object> json, Supplier<String> what) {
+        static Line of(Bytes key) {
+            return new Line(key, () -> KeyJson.key(key), () -> "");
+        }
     }
 
-    private <E> void list(BooleanSupplier hasNext, Pages<E> pages, Function<E, Line> line) throws CallFailed {
+    private void list(PageCursor<Line> pages) {
         long left = wanted();
         boolean cut = false;
-        while (hasNext.getAsBoolean() && !cut) {
-            List<E> page = pages.next();
-            cut = page.size() > left || (page.size() == left && hasNext.getAsBoolean());
-            show(page.stream().limit(left).map(line).toList());
+        while (pages.hasNext() && !cut) {
+            List<Line> page = pages.next();
+            cut = page.size() > left || (page.size() == left && pages.hasNext());
+            show(page.stream().limit(left).toList());
             left -= Math.min(left, page.size());
         }
         if (cut) {
@@ -123,42 +134,28 @@ public final class ScanCommand extends ConsoleCommand {
 
     private void show(List<Line> page) {
         switch (options.form()) {
-            case JSON -> page.forEach(line -> console.out().println(line.json.get()));
+            case JSON -> page.forEach(line -> console.out().println(Json.of(line.json.get())));
             case RAW -> page.forEach(line -> console.rawLine(line.key));
             case TABLE -> {
                 Table table = new Table();
-                page.forEach(line -> table.row(DisplayText.line(line.key), keysOnly ? "" : line.what.get()));
+                page.forEach(line -> table.row(DisplayText.line(line.key), line.what.get()));
                 table.printTo(console.out());
             }
         }
     }
 
-    private String json(io.dotkv.proto.strict.v1.Entry entry) {
-        return keysOnly ? Json.of(Json.fields(entry, "key")) : Json.lineOf(entry);
-    }
-
-    private String what(io.dotkv.proto.strict.v1.Entry entry) {
-        return shortened(entry.getValueBytes().concat(entry.getRawValue()));
-    }
-
-    private String shortened(ByteString value) {
+    private String shortened(Bytes value) {
         int room = full.room(console) == Integer.MAX_VALUE ? Integer.MAX_VALUE : ROOM_FOR_A_VALUE;
         return DisplayText.line(DisplayText.text(value, room));
     }
 
-    private String json(Entry entry) {
-        return keysOnly ? Json.of(Json.fields(entry, entry.hasKey() ? "key" : "rawKey")) : Json.lineOf(entry);
-    }
-
-    private String what(Entry entry) {
-        String types = entry.getTypesList().stream()
-                .map(type -> type.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-                .collect(Collectors.joining(", "));
-        if (entry.getValuesCount() == 0) {
+    private String what(KeyEntry<Bytes, Bytes> entry) {
+        String types = entry.types().stream().map(ContentLines::name).collect(Collectors.joining(", "));
+        if (!entry.isFound()) {
             return "(" + types + ")";
         }
-        int others = entry.getValuesCount() - 1;
-        return shortened(DisplayText.bytes(entry.getValues(0)))
+        int others = entry.stored().size() - 1;
+        return shortened(entry.newest().orElseThrow())
                 + (others == 0
                         ? ""
                         : " (and " + DisplayText.count(others, "concurrent value", "concurrent values") + ")")

@@ -1,27 +1,19 @@
 package io.dotkv.cli.keys;
 
-import com.google.common.collect.Maps;
-import com.google.protobuf.Timestamp;
-import com.google.protobuf.util.Timestamps;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
+import io.dotkv.cli.format.ContentLines;
 import io.dotkv.cli.format.LookupCommand;
 import io.dotkv.cli.format.OtherKeySpace;
 import io.dotkv.cli.option.KeyArgument;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.proto.replication.v1.DataType;
-import io.dotkv.proto.replication.v1.Expiry;
-import io.dotkv.proto.replication.v1.Presence;
-import io.dotkv.proto.replication.v1.ReadRequest;
-import io.dotkv.proto.replication.v1.ReadResponse;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import java.time.Instant;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -40,27 +32,21 @@ public final class TtlCommand extends LookupCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed {
-        ReadResponse response;
-        try (Client client = options.openClient()) {
-            response = client.read(
-                    ReplicationServiceGrpc.getReadMethod(),
-                    ReadRequest.newBuilder()
-                            .setRawKey(key.bytes())
-                            .setConsistency(options.consistency())
-                            .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
-                            .build());
-            if (response.getPresence() != Presence.FOUND) {
+    public Integer call() {
+        Content<Bytes> content;
+        try (DotKv db = options.open()) {
+            content = options.types(db).read(key.bytes()).content();
+            if (content.isEmpty()) {
                 console.say(key + " has nothing: it was never written, was deleted, or has expired."
-                        + OtherKeySpace.strictHint(client, key.bytes()));
+                        + OtherKeySpace.strictHint(db, key.bytes()));
                 return ExitCode.NOT_FOUND;
             }
         }
-        Map<String, Timestamp> parts = new LinkedHashMap<>();
-        collect(response.getContent(), "", parts);
+        Map<String, Instant> parts = new LinkedHashMap<>();
+        collect(content, "", parts);
         Table table = new Table();
         switch (options.form()) {
-            case JSON -> console.out().println(Json.of(Maps.transformValues(parts, Timestamps::toString)));
+            case JSON -> console.out().println(Json.of(parts));
             case RAW -> parts.values().forEach(time -> console.out().println(leftMillis(time) / 1000));
             case TABLE ->
                 parts.forEach((part, time) ->
@@ -73,23 +59,19 @@ public final class TtlCommand extends LookupCommand {
         return ExitCode.OK;
     }
 
-    private static long leftMillis(Timestamp time) {
-        return Math.max(0, Timestamps.toMillis(time) - System.currentTimeMillis());
+    private static long leftMillis(Instant time) {
+        return Math.max(0, time.toEpochMilli() - System.currentTimeMillis());
     }
 
-    private static void collect(Content content, String within, Map<String, Timestamp> parts) {
-        for (Expiry expiry : content.getExpiriesList()) {
-            String type = expiry.getType() == DataType.REGISTER
-                    ? "value"
-                    : expiry.getType().name().toLowerCase(Locale.ROOT).replace('_', '-');
-            String which = expiry.getPosition() > 0 ? " " + (expiry.getPosition() + 1) : "";
-            parts.put(
-                    within
-                            + type
-                            + (expiry.getElement().isEmpty() ? which : " " + DisplayText.line(expiry.getElement())),
-                    expiry.getExpiresAt());
+    private static void collect(Content<Bytes> content, String within, Map<String, Instant> parts) {
+        for (Content.Expiry<Bytes> expiry : content.expiries()) {
+            String type = expiry.type() == DataType.REGISTER ? "value" : ContentLines.name(expiry.type());
+            String which = expiry.element()
+                    .map(element -> " " + DisplayText.line(element))
+                    .orElse(expiry.position() > 0 ? " " + (expiry.position() + 1) : "");
+            parts.put(within + type + which, expiry.expiresAt());
         }
-        new TreeMap<>(content.getMap().getFieldsMap())
+        new TreeMap<>(content.map())
                 .forEach((name, field) -> collect(field, within + DisplayText.line(name) + " ", parts));
     }
 }

@@ -1,11 +1,14 @@
 package io.dotkv.cli.keys;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.proto.replication.v1.FieldChange;
+import io.dotkv.cli.api.UsageException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.types.Change;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The change of a data type in the arguments of a command. */
 public record UpdateArguments(Type type, Action action, List<String> values) {
@@ -52,37 +55,74 @@ public record UpdateArguments(Type type, Action action, List<String> values) {
         }
     }
 
-    /**
-     * The change as a message: the type is the name of a field, and the action that of a field of its message.
-     *
-     * @throws IllegalArgumentException when the action does not fit the type, or the values do not fit the action
-     */
-    public FieldChange message() {
-        FieldDescriptor ofType =
-                FieldChange.getDescriptor().findFieldByName(type.name().toLowerCase(Locale.ROOT));
-        FieldDescriptor ofAction =
-                ofType.getMessageType().findFieldByName(action == Action.PUT ? "value" : action.toString());
-        if (ofAction == null) {
-            throw new IllegalArgumentException("a " + type + " takes " + type.actions + ", not " + action);
-        }
-        FieldChange.Builder change = FieldChange.newBuilder();
-        change.getFieldBuilder(ofType).setField(ofAction, value(ofAction));
-        return change.build();
+    /** @throws UsageException when the action does not fit the type, or the values do not fit the action */
+    public Consumer<Change<Bytes>> change() {
+        return switch (type) {
+            case COUNTER -> of(Change::counter, counter());
+            case SET -> of(Change::set, set());
+            case REMOVE_WINS_SET -> of(Change::removeWinsSet, set());
+            case FLAG -> of(Change::flag, flag());
+            case DISABLE_WINS_FLAG -> of(Change::disableWinsFlag, flag());
+            case REGISTER -> of(Change::register, register());
+            case LAST_WRITE -> of(Change::lastWrite, register());
+            case MAP -> of(Change::map, map());
+        };
     }
 
-    private Object value(FieldDescriptor field) {
-        if (field.isRepeated()) {
-            return some();
+    private static <T> Consumer<Change<Bytes>> of(Function<Change<Bytes>, T> type, Consumer<T> action) {
+        return place -> action.accept(type.apply(place));
+    }
+
+    private Consumer<Change.OfCounter> counter() {
+        if (action == Action.ADD) {
+            long amount = amount();
+            return counter -> counter.add(amount);
         }
-        if (field.getJavaType() == JavaType.LONG) {
-            return amount();
+        return bare(Map.of(Action.RESET, Change.OfCounter::reset));
+    }
+
+    private Consumer<Change.OfSet<Bytes>> set() {
+        if (action == Action.ADD || action == Action.REMOVE) {
+            List<Bytes> elements = some().stream().map(Bytes::of).toList();
+            return set -> elements.forEach(action == Action.ADD ? set::add : set::remove);
         }
-        if (field.getJavaType() == JavaType.BOOLEAN) {
-            expect(0, 0);
-            return true;
+        return bare(Map.of(Action.CLEAR, Change.OfSet::clear));
+    }
+
+    private Consumer<Change.OfFlag> flag() {
+        return bare(Map.of(
+                Action.ENABLE,
+                Change.OfFlag::enable,
+                Action.DISABLE,
+                Change.OfFlag::disable,
+                Action.RESET,
+                Change.OfFlag::reset));
+    }
+
+    private Consumer<Change.OfRegister<Bytes>> register() {
+        if (action == Action.PUT) {
+            expect(1, 1);
+            return register -> register.put(Bytes.of(values.getFirst()));
         }
-        expect(1, 1);
-        return values.getFirst();
+        return bare(Map.of(Action.CLEAR, Change.OfRegister::clear));
+    }
+
+    private Consumer<Change.OfMap> map() {
+        if (action == Action.REMOVE) {
+            List<String> fields = some();
+            return map -> fields.forEach(map::remove);
+        }
+        return bare(Map.of(Action.CLEAR, Change.OfMap::clear));
+    }
+
+    /** The action among those of the type that take no value. */
+    private <T> Consumer<T> bare(Map<Action, Consumer<T>> actions) {
+        Consumer<T> chosen = actions.get(action);
+        if (chosen == null) {
+            throw new UsageException("a " + type + " takes " + type.actions + ", not " + action);
+        }
+        expect(0, 0);
+        return chosen;
     }
 
     private long amount() {
@@ -93,22 +133,21 @@ public record UpdateArguments(Type type, Action action, List<String> values) {
         try {
             return Long.parseLong(values.getFirst());
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + values.getFirst() + "\" is not a 64-bit integer", e);
+            throw new UsageException("\"" + values.getFirst() + "\" is not a 64-bit integer");
         }
     }
 
     private List<String> some() {
         expect(1, Integer.MAX_VALUE);
         if (values.contains("")) {
-            throw new IllegalArgumentException(
-                    (type == Type.MAP ? "a field" : "an element") + " has 0 bytes; it has 1 to 4096");
+            throw new UsageException((type == Type.MAP ? "a field" : "an element") + " has 0 bytes; it has 1 to 4096");
         }
         return values;
     }
 
     private void expect(int least, int most) {
         if (values.size() < least || values.size() > most) {
-            throw new IllegalArgumentException(type + " " + action + " takes "
+            throw new UsageException(type + " " + action + " takes "
                     + (most == 0
                             ? "nothing"
                             : least == most ? "one value" : least == 0 ? "at most one value" : "values")

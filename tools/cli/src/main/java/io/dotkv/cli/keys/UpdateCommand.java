@@ -5,21 +5,18 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
-import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.UnknownWrite;
 import io.dotkv.cli.format.WriteCommand;
 import io.dotkv.cli.option.KeyArgument;
 import io.dotkv.cli.option.WriteOptions;
-import io.dotkv.cli.transfer.ContentChanges;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.proto.replication.v1.FieldChange;
-import io.dotkv.proto.replication.v1.MapChange;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.replication.v1.UpdateRequest;
-import io.dotkv.proto.replication.v1.UpdateResponse;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.types.Change;
+import io.dotkv.client.types.UpdateOptions;
+import io.dotkv.client.types.UpdateResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -78,48 +75,39 @@ public final class UpdateCommand extends WriteCommand {
     private CallOptions options = new CallOptions();
 
     @Override
-    public Integer call() throws CallFailed, UnknownWrite {
-        UpdateRequest request = request();
-        try (Client client = options.openClient()) {
-            show(write.call(client, ReplicationServiceGrpc.getUpdateMethod(), request));
+    public Integer call() throws UnknownWrite {
+        Consumer<Change<Bytes>> change = change();
+        Bytes bytes = key.bytes();
+        UpdateOptions named = UpdateOptions.DEFAULT.withRequestId(write.requestId());
+        UpdateOptions asked = expiry.apply(named::withTtl, named::withExpiresAt).orElse(named);
+        try (DotKv db = options.open()) {
+            show(write.write(db, its -> options.types(its, write).update(bytes, change, asked)));
         }
         return ExitCode.OK;
     }
 
-    private UpdateRequest request() {
+    private Consumer<Change<Bytes>> change() {
         refuse(
                 type == UpdateArguments.Type.REGISTER && fields.isEmpty(),
                 "the register of a key is its plain value: write it with dotkv put, or use --field");
-        FieldChange change;
-        try {
-            change = new UpdateArguments(type, action, values).message();
-        } catch (IllegalArgumentException unfit) {
-            throw new UsageException(String.valueOf(unfit.getMessage()));
-        }
-        for (String field : fields.reversed()) {
-            change = FieldChange.newBuilder()
-                    .setMap(MapChange.newBuilder().putFields(field, change))
-                    .build();
-        }
-        UpdateRequest.Builder request = ContentChanges.updateOf(change)
-                .setRawKey(key.bytes())
-                .setConsistency(options.consistency())
-                .setRequestId(write.requestId());
-        expiry.set(request::setTtl, request::setExpiresAt);
-        if (write.isSloppy()) {
-            request.setSloppy(true);
-        }
-        return request.build();
+        Consumer<Change<Bytes>> change = new UpdateArguments(type, action, values).change();
+        return root -> {
+            Change<Bytes> place = root;
+            for (String field : fields) {
+                place = place.field(field);
+            }
+            change.accept(place);
+        };
     }
 
-    private void show(UpdateResponse response) {
+    private void show(UpdateResult result) {
         switch (options.form()) {
-            case JSON -> console.out().println(Json.of(response));
-            case RAW -> console.out().println(response.getRequestId());
+            case JSON -> console.out().println(Json.lines(KeyJson.update(result)));
+            case RAW -> console.out().println(result.requestId());
             case TABLE ->
                 new Table()
                         .row("updated", key.toString())
-                        .row("on", WriteOptions.nodes(response.getAcknowledgedByList(), response.getFallbacksList()))
+                        .row("on", WriteOptions.nodes(result.acknowledgedBy(), result.fallbacks()))
                         .printTo(console.out());
         }
     }

@@ -1,6 +1,5 @@
 package io.dotkv.cli.option;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.data.Bytes;
 import picocli.CommandLine.Mixin;
@@ -14,11 +13,7 @@ public final class KeyArgument {
     @Mixin
     private KeyForm writing = new KeyForm();
 
-    public Bytes data() {
-        return writing.data(key);
-    }
-
-    public ByteString bytes() {
+    public Bytes bytes() {
         return writing.bytes(key);
     }
 

@@ -2,11 +2,9 @@ package io.dotkv.cli.option;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.internal.Messages;
 import io.dotkv.kernel.Key;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -39,16 +37,12 @@ public final class KeyForm {
     }
 
     /** The bytes of a key that is written so. */
-    public Bytes data(String key) {
+    public Bytes bytes(String key) {
         Bytes bytes = decoded(key);
         refuse(
                 bytes.isEmpty() || bytes.size() > Key.MAX_BYTES,
                 "KEY has " + bytes.size() + " bytes; a key has 1 to " + Key.MAX_BYTES);
         return bytes;
-    }
-
-    public ByteString bytes(String key) {
-        return Messages.of(data(key));
     }
 
     private Bytes decoded(String key) {

@@ -2,14 +2,13 @@ package io.dotkv.cli.option;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.FileErrors;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.internal.Messages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -29,11 +28,7 @@ public final class ValueArgument {
         return file != null;
     }
 
-    public ByteString read(@Nullable String value, InputStream in) throws IOException {
-        return Messages.of(data(value, in));
-    }
-
-    public Bytes data(@Nullable String value, InputStream in) throws IOException {
+    public Bytes read(@Nullable String value, InputStream in) throws IOException {
         refuse(
                 (value == null) == (file == null),
                 "give either VALUE, or --file FILE, or - to read the value from standard input");
@@ -44,7 +39,7 @@ public final class ValueArgument {
                 return bounded(content);
             }
         }
-        return "-".equals(value) ? bounded(in) : Bytes.of(value);
+        return "-".equals(value) ? bounded(in) : Bytes.of(Objects.requireNonNull(value));
     }
 
     private Bytes bounded(InputStream content) throws IOException {

@@ -4,10 +4,6 @@ import io.dotkv.cli.format.UnknownWrite;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Retry;
 import io.dotkv.client.call.UnknownOutcomeException;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.RetryDecision;
-import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -68,17 +64,6 @@ public final class WriteOptions {
             return write.apply(retry ? db.withRetry(Retry.ROUNDS) : db);
         } catch (UnknownOutcomeException failure) {
             throw new UnknownWrite(failure, requestId());
-        }
-    }
-
-    public <Q, R> R call(Client client, MethodDescriptor<Q, R> method, Q request) throws CallFailed, UnknownWrite {
-        try {
-            return retry ? client.writeUntilKnown(method, request) : client.write(method, request);
-        } catch (CallFailed failure) {
-            if (failure.verdict() == RetryDecision.UNKNOWN_OUTCOME) {
-                throw new UnknownWrite(failure, requestId());
-            }
-            throw failure;
         }
     }
 }

@@ -34,7 +34,7 @@ final class StrictBatchCommand extends StrictWriteCommand {
 
     @Override
     Consumer<StrictBatch<Bytes>> operations() throws IOException {
-        String text = new String(source.data(json, console.in()).toByteArray(), StandardCharsets.UTF_8);
+        String text = new String(source.read(json, console.in()).toByteArray(), StandardCharsets.UTF_8);
         return batch -> {
             try {
                 batch.json(text);

@@ -1,6 +1,5 @@
 package io.dotkv.cli.strict;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
@@ -49,10 +48,8 @@ final class StrictGetCommand extends LookupCommand {
                 case TABLE -> rows(key, entry, new Table()).printTo(console.out());
             }
             if (entry.isEmpty()) {
-                try (var client = options.openClient()) {
-                    console.say("the strict key " + DisplayText.line(key) + " has no value."
-                            + OtherKeySpace.ordinaryHint(client, ByteString.copyFromUtf8(key)));
-                }
+                console.say("the strict key " + DisplayText.line(key) + " has no value."
+                        + OtherKeySpace.ordinaryHint(db, Bytes.of(key)));
                 return ExitCode.NOT_FOUND;
             }
             return ExitCode.OK;

@@ -37,7 +37,7 @@ final class StrictPutCommand extends StrictWriteCommand {
 
     @Override
     Consumer<StrictBatch<Bytes>> operations() throws IOException {
-        Bytes bytes = source.data(value, console.in());
+        Bytes bytes = source.read(value, console.in());
         StrictOptions write =
                 ttl == null ? condition.options() : condition.options().withTtl(ttl);
         return batch -> batch.put(key, bytes, write);

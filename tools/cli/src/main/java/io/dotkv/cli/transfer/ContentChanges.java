@@ -1,24 +1,20 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
-import io.dotkv.cli.api.DisplayText;
-import io.dotkv.proto.replication.v1.Consistency;
-import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.proto.replication.v1.DataType;
-import io.dotkv.proto.replication.v1.Expiry;
-import io.dotkv.proto.replication.v1.FieldChange;
-import io.dotkv.proto.replication.v1.RegisterValue;
-import io.dotkv.proto.replication.v1.SetChange;
-import io.dotkv.proto.replication.v1.SetValue;
-import io.dotkv.proto.replication.v1.UpdateRequest;
+import com.google.common.collect.Sets;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import io.dotkv.client.types.Change;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,224 +23,176 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Of the key itself, only the types that are wanted are changed; a map that is wanted becomes equal as a whole.
  */
-public final class ContentChanges {
+final class ContentChanges {
     private static final int MAX_STEPS = 256;
     private static final long MAX_BYTES = 1 << 20;
 
-    private final ByteString key;
-    private final Consistency consistency;
-    private final List<UpdateRequest.Builder> updates = new ArrayList<>();
-    private FieldChange.Builder root = FieldChange.newBuilder();
+    /** One update, within the limits of an update. */
+    record Update(List<Consumer<Change<Bytes>>> changes, Optional<Instant> expiresAt) {}
+
+    /** A part of a content that can expire. */
+    private record Part(DataType type, Optional<Bytes> element) {}
+
+    private final List<Update> updates = new ArrayList<>();
+    private final List<Consumer<Change<Bytes>>> changes = new ArrayList<>();
     private int steps;
     private long bytes;
 
     /** Of the place that is being changed. */
-    private Map<Expiry, Timestamp> expiries = Map.of();
+    private final Map<Part, Instant> expiries = new HashMap<>();
 
     /** Of the update that is being made. */
-    private @Nullable Timestamp expiresAt;
+    private @Nullable Instant expiresAt;
 
-    private ContentChanges(ByteString key, Consistency consistency) {
-        this.key = key;
-        this.consistency = consistency;
-    }
+    private ContentChanges() {}
 
-    /** The updates, in order, each within the limits of an update; none when all is as it is to be. */
-    static List<UpdateRequest.Builder> of(DumpEntry wanted, Content present, Consistency consistency) {
-        ContentChanges changes = new ContentChanges(wanted.key(), consistency);
-        changes.add(List.of(), present, wanted.content());
+    /** The updates, in order; none when all is as it is to be. */
+    static List<Update> of(Content<Bytes> present, Content<Bytes> wanted) {
+        ContentChanges changes = new ContentChanges();
+        changes.add(List.of(), present, wanted);
         changes.cut();
         return changes.updates;
     }
 
-    /** The update that makes this change of a key: its fields have the names of those of the change. */
-    public static UpdateRequest.Builder updateOf(FieldChange change) {
-        UpdateRequest.Builder update = UpdateRequest.newBuilder();
-        change.getAllFields()
-                .forEach((field, value) ->
-                        update.setField(UpdateRequest.getDescriptor().findFieldByName(field.getName()), value));
-        return update;
-    }
-
-    private void add(List<String> path, Content present, Content wanted) {
+    private void add(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
         boolean inMap = !path.isEmpty();
-        expiries = DumpEntry.expiries(wanted);
+        expiries.clear();
+        wanted.expiries().stream()
+                .filter(expiry -> expiry.position() == 0)
+                .forEach(expiry -> expiries.put(new Part(expiry.type(), expiry.element()), expiry.expiresAt()));
         counter(path, present, wanted);
-        if (wanted.hasSet() || inMap) {
-            set(
-                    elements(present.getSet()),
-                    elements(wanted.getSet()),
-                    element -> expiring(DataType.SET, element)
-                            .room(path, element.size())
-                            .getSetBuilder());
+        if (wanted.has(DataType.SET) || inMap) {
+            set(path, DataType.SET, present.set(), wanted.set());
         }
-        if (wanted.hasRemoveWinsSet() || inMap) {
-            set(
-                    elements(present.getRemoveWinsSet()),
-                    elements(wanted.getRemoveWinsSet()),
-                    element -> expiring(DataType.REMOVE_WINS_SET, element)
-                            .room(path, element.size())
-                            .getRemoveWinsSetBuilder());
+        if (wanted.has(DataType.REMOVE_WINS_SET) || inMap) {
+            set(path, DataType.REMOVE_WINS_SET, present.removeWinsSet(), wanted.removeWinsSet());
         }
         flags(path, present, wanted);
         registers(path, present, wanted);
-        if (wanted.hasMap() || (inMap && present.hasMap())) {
+        if (wanted.has(DataType.MAP) || inMap) {
             map(path, present, wanted);
         }
     }
 
-    private void counter(List<String> path, Content present, Content wanted) {
-        if (wanted.hasCounter()) {
-            expiring(DataType.COUNTER, ByteString.EMPTY);
-            long before = present.getCounter().getValue();
-            long after = wanted.getCounter().getValue();
-            long difference = after - before;
+    private void counter(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
+        if (wanted.has(DataType.COUNTER)) {
+            expiring(DataType.COUNTER, Optional.empty());
+            long before = present.counter();
+            long after = wanted.counter();
             // Of numbers with unequal signs the difference may have more than 64 bits.
-            if (((after ^ before) & (after ^ difference)) < 0) {
-                room(path, 0).getCounterBuilder().setAdd(-before);
+            boolean overflows = ((after ^ before) & (after ^ (after - before))) < 0;
+            if (overflows) {
+                change(path, 0, place -> place.counter().add(-before));
                 cut();
-                difference = after;
             }
-            if (difference != 0 || !present.hasCounter()) {
-                room(path, 0).getCounterBuilder().setAdd(difference);
+            long difference = overflows ? after : after - before;
+            if (difference != 0 || !present.has(DataType.COUNTER)) {
+                change(path, 0, place -> place.counter().add(difference));
             }
-        } else if (!path.isEmpty() && present.hasCounter()) {
-            room(path, 0).getCounterBuilder().setReset(true);
+        } else if (!path.isEmpty() && present.has(DataType.COUNTER)) {
+            change(path, 0, place -> place.counter().reset());
         }
     }
 
-    /** The place of a change, after room was made for one of this element. */
-    private interface Room {
-        SetChange.Builder at(ByteString element);
-    }
-
-    private static void set(Set<ByteString> present, Set<ByteString> wanted, Room room) {
-        for (ByteString element : present) {
-            if (!wanted.contains(element)) {
-                SetChange.Builder change = room.at(element);
-                if (element.isValidUtf8()) {
-                    change.addRemoveBytes(element);
-                } else {
-                    change.addRawRemove(element);
-                }
-            }
+    private void set(List<String> path, DataType type, Set<Bytes> present, Set<Bytes> wanted) {
+        Function<Change<Bytes>, Change.OfSet<Bytes>> set = type == DataType.SET ? Change::set : Change::removeWinsSet;
+        for (Bytes element : Sets.difference(present, wanted)) {
+            expiring(type, Optional.of(element));
+            change(path, element.size(), place -> set.apply(place).remove(element));
         }
-        for (ByteString element : wanted) {
-            if (!present.contains(element)) {
-                SetChange.Builder change = room.at(element);
-                if (element.isValidUtf8()) {
-                    change.addAddBytes(element);
-                } else {
-                    change.addRawAdd(element);
-                }
-            }
+        for (Bytes element : Sets.difference(wanted, present)) {
+            expiring(type, Optional.of(element));
+            change(path, element.size(), place -> set.apply(place).add(element));
         }
     }
 
-    private static Set<ByteString> elements(SetValue set) {
-        Set<ByteString> elements = new LinkedHashSet<>();
-        for (int index = 0; index < set.getElementsCount(); index++) {
-            elements.add(set.getElementsBytes(index));
+    private void flags(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
+        if (wanted.flag() && !present.flag()) {
+            expiring(DataType.FLAG, Optional.empty());
+            change(path, 0, place -> place.flag().enable());
+        } else if (!path.isEmpty() && present.flag() && !wanted.flag()) {
+            change(path, 0, place -> place.flag().reset());
         }
-        elements.addAll(set.getRawElementsList());
-        return elements;
-    }
-
-    private void flags(List<String> path, Content present, Content wanted) {
-        if (wanted.hasFlag() && !present.hasFlag()) {
-            expiring(DataType.FLAG, ByteString.EMPTY);
-            room(path, 0).getFlagBuilder().setEnable(true);
-        } else if (!path.isEmpty() && present.hasFlag() && !wanted.hasFlag()) {
-            room(path, 0).getFlagBuilder().setReset(true);
-        }
-        if (wanted.hasDisableWinsFlag() && !present.hasDisableWinsFlag()) {
-            expiring(DataType.DISABLE_WINS_FLAG, ByteString.EMPTY);
-            room(path, 0).getDisableWinsFlagBuilder().setDisable(true);
-        } else if (!path.isEmpty() && present.hasDisableWinsFlag() && !wanted.hasDisableWinsFlag()) {
-            room(path, 0).getDisableWinsFlagBuilder().setReset(true);
+        if (!wanted.disableWinsFlag() && present.disableWinsFlag()) {
+            expiring(DataType.DISABLE_WINS_FLAG, Optional.empty());
+            change(path, 0, place -> place.disableWinsFlag().disable());
+        } else if (!path.isEmpty() && !present.disableWinsFlag() && wanted.disableWinsFlag()) {
+            change(path, 0, place -> place.disableWinsFlag().reset());
         }
     }
 
     /** The register of the key itself is its plain values, which are put. */
-    private void registers(List<String> path, Content present, Content wanted) {
-        if (wanted.hasLastWrite() && !wanted.getLastWrite().equals(present.getLastWrite())) {
-            expiring(DataType.LAST_WRITE, ByteString.EMPTY);
-            ByteString value = DisplayText.bytes(wanted.getLastWrite());
-            room(path, value.size()).getLastWriteBuilder().setRawValue(value);
-        } else if (!path.isEmpty() && present.hasLastWrite() && !wanted.hasLastWrite()) {
-            room(path, 0).getLastWriteBuilder().setClear(true);
+    private void registers(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
+        if (wanted.lastWrite().isPresent() && !wanted.lastWrite().equals(present.lastWrite())) {
+            expiring(DataType.LAST_WRITE, Optional.empty());
+            Bytes value = wanted.lastWrite().get();
+            change(path, value.size(), place -> place.lastWrite().put(value));
+        } else if (!path.isEmpty()
+                && present.lastWrite().isPresent()
+                && wanted.lastWrite().isEmpty()) {
+            change(path, 0, place -> place.lastWrite().clear());
         }
-        List<RegisterValue> siblings = wanted.getRegister().getValuesList();
-        if (path.isEmpty() || siblings.equals(present.getRegister().getValuesList())) {
+        List<Bytes> siblings = wanted.register();
+        if (path.isEmpty() || siblings.equals(present.register())) {
             return;
         }
-        expiring(DataType.REGISTER, ByteString.EMPTY);
-        if (siblings.isEmpty()) {
-            room(path, 0).getRegisterBuilder().setClear(true);
-        } else if (siblings.size() == 1) {
-            ByteString value = DisplayText.bytes(siblings.getFirst());
-            room(path, value.size()).getRegisterBuilder().setRawValue(value);
-        } else {
-            long size = siblings.stream()
-                    .mapToLong(RegisterValue::getSerializedSize)
-                    .sum();
-            room(path, siblings.size(), size).getRegisterBuilder().addAllSiblings(siblings);
+        expiring(DataType.REGISTER, Optional.empty());
+        long size = siblings.stream().mapToLong(Bytes::size).sum();
+        switch (siblings.size()) {
+            case 0 -> change(path, 0, place -> place.register().clear());
+            case 1 -> change(path, size, place -> place.register().put(siblings.getFirst()));
+            default ->
+                change(path, siblings.size(), size, place -> place.register().putSiblings(siblings));
         }
     }
 
-    private void map(List<String> path, Content present, Content wanted) {
-        Set<String> gone = new HashSet<>(present.getMap().getFieldsMap().keySet());
-        gone.removeAll(wanted.getMap().getFieldsMap().keySet());
-        for (String field : gone) {
-            room(path, field.length()).getMapBuilder().addRemove(field);
+    private void map(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
+        for (String field : Sets.difference(present.map().keySet(), wanted.map().keySet())) {
+            change(path, field.length(), place -> place.map().remove(field));
         }
-        wanted.getMap().getFieldsMap().forEach((name, field) -> {
+        wanted.map().forEach((name, field) -> {
             List<String> inside = new ArrayList<>(path);
             inside.add(name);
-            add(inside, present.getMap().getFieldsOrDefault(name, Content.getDefaultInstance()), field);
+            add(inside, present.field(name), field);
         });
     }
 
-    private FieldChange.Builder room(List<String> path, long sizeBytes) {
-        return room(path, 1, sizeBytes);
+    private void change(List<String> path, long sizeBytes, Consumer<Change<Bytes>> change) {
+        change(path, 1, sizeBytes, change);
     }
 
-    /** The place at the end of the path, in an update that has room for so many single changes of so many bytes. */
-    private FieldChange.Builder room(List<String> path, int newSteps, long sizeBytes) {
+    /** Changes the place at the end of the path, in an update that has room for so many steps of so many bytes. */
+    private void change(List<String> path, int newSteps, long sizeBytes, Consumer<Change<Bytes>> change) {
         long size = sizeBytes + path.stream().mapToLong(String::length).sum();
-        if (steps > 0 && (steps + newSteps > MAX_STEPS || bytes + size > MAX_BYTES)) {
+        if (steps + newSteps > MAX_STEPS || bytes + size > MAX_BYTES) {
             cut();
         }
         steps += newSteps;
         bytes += size;
-        FieldChange.Builder at = root;
-        for (String field : path) {
-            at = at.getMapBuilder().putFieldsBuilderIfAbsent(field);
-        }
-        return at;
+        changes.add(root -> {
+            Change<Bytes> place = root;
+            for (String field : path) {
+                place = place.field(field);
+            }
+            change.accept(place);
+        });
     }
 
     /** The next changes are of this part. An update has one expiry, so another expiry ends it. */
-    private ContentChanges expiring(DataType type, ByteString element) {
-        Timestamp next = expiries.get(
-                Expiry.newBuilder().setType(type).setElement(element).build());
+    private void expiring(DataType type, Optional<Bytes> element) {
+        Instant next = expiries.get(new Part(type, element));
         if (!Objects.equals(next, expiresAt)) {
             cut();
             expiresAt = next;
         }
-        return this;
     }
 
     /** Ends the update. */
     private void cut() {
-        if (steps == 0) {
-            return;
+        if (!changes.isEmpty()) {
+            updates.add(new Update(List.copyOf(changes), Optional.ofNullable(expiresAt)));
         }
-        updates.add(updateOf(root.build()).setRawKey(key).setConsistency(consistency));
-        if (expiresAt != null) {
-            updates.getLast().setExpiresAt(expiresAt);
-        }
-        root = FieldChange.newBuilder();
+        changes.clear();
         steps = 0;
         bytes = 0;
     }

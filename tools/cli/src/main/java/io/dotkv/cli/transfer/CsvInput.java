@@ -1,14 +1,13 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.transfer.csv.BadCsv;
 import io.dotkv.cli.transfer.csv.CsvLayout;
 import io.dotkv.cli.transfer.csv.CsvPairs;
 import io.dotkv.cli.transfer.csv.CsvReader;
 import io.dotkv.cli.transfer.csv.CsvRow;
+import io.dotkv.client.data.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -27,8 +26,8 @@ final class CsvInput implements EntryInput {
     @Override
     public Optional<Item> next() throws IOException {
         return rows.next()
-                .map(row -> new Item(
-                        new Lines.Line(row.line(), ByteString.copyFrom(row.bytes()), row.isCut()), () -> entry(row)));
+                .map(row ->
+                        new Item(new Lines.Line(row.line(), Bytes.copyOf(row.bytes()), row.isCut()), () -> entry(row)));
     }
 
     private Optional<DumpEntry> entry(CsvRow row) throws BadLine {
@@ -37,8 +36,7 @@ final class CsvInput implements EntryInput {
         }
         try {
             CsvPairs.Pair pair = pairs.of(row);
-            return Optional.of(Format.checked(
-                    DumpEntry.plain(ByteString.copyFrom(pair.key()), List.of(ByteString.copyFrom(pair.value())))));
+            return Optional.of(Format.checked(DumpEntry.plain(Bytes.copyOf(pair.key()), Bytes.copyOf(pair.value()))));
         } catch (BadCsv bad) {
             throw new BadLine(bad.why());
         }

@@ -2,19 +2,23 @@ package io.dotkv.cli.transfer;
 
 import static io.dotkv.cli.api.UsageException.refuse;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.LevelOption;
+import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.cli.transfer.csv.BadCsv;
 import io.dotkv.cli.transfer.csv.CsvWriter;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.keys.Keys;
+import io.dotkv.client.keys.Scan;
+import io.dotkv.client.strict.StrictScan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -64,6 +68,9 @@ public final class DumpCommand extends ConsoleCommand {
     private static final int SHOWN = 10;
     private static final int MAX_PAGE_SIZE = 10_000;
 
+    /** In a page of strict keys. */
+    private static final int MOST_GROUPS = 1000;
+
     private long entries;
     private long conflicts;
     private long typed;
@@ -110,7 +117,7 @@ public final class DumpCommand extends ConsoleCommand {
     private ClientOptions options = new ClientOptions();
 
     @Override
-    public Integer call() throws CallFailed, IOException {
+    public Integer call() throws IOException {
         refuse(pageSize < 1 || pageSize > MAX_PAGE_SIZE, "--page-size is 1 to " + MAX_PAGE_SIZE + ", not " + pageSize);
         refuse(
                 csv.isGiven() && format != FileFormat.CSV,
@@ -120,11 +127,10 @@ public final class DumpCommand extends ConsoleCommand {
                     "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
             return ExitCode.REFUSED;
         }
-        try (Client client =
-                local ? options.openClientOne(options.only("--local looks at one node")) : options.openClient()) {
-            EntrySource source = source(client);
+        try (DotKv db = options.open()) {
+            PageCursor<DumpEntry> source = source(db);
             for (boolean isFirst = true; source.hasNext(); isFirst = false) {
-                List<DumpEntry> page = source.nextPage();
+                List<DumpEntry> page = source.next();
                 if (isFirst && format == FileFormat.CSV) {
                     console.data().writeBytes(csv.head());
                 }
@@ -134,20 +140,25 @@ public final class DumpCommand extends ConsoleCommand {
                 }
             }
             console.out().flush();
-        } catch (CallFailed failure) {
+        } catch (DotKvException failure) {
             console.say("the dump is incomplete: it ended after " + DisplayText.count(entries, "key", "keys") + ".");
             throw failure;
         }
         return finish();
     }
 
-    private EntrySource source(Client client) {
+    private PageCursor<DumpEntry> source(DotKv db) {
         if (strict.isGiven()) {
-            return new StrictKeyScan(client, prefix.bytes()).inPagesOf(pageSize);
+            StrictScan scan = StrictScan.prefix(prefix.text()).withPageSize(Math.min(pageSize, MOST_GROUPS));
+            return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
+                    .map(DumpEntry::of);
+        } else if (local) {
+            return new PageCursor<>(new LocalScan(
+                    db, options.only("--local looks at one node"), Bytes.of(prefix.text()), pageSize)::page);
         }
-        return local
-                ? new LocalScan(client, prefix.bytes(), pageSize)
-                : new ClusterScan(client, level.message(), prefix.bytes(), pageSize, Channels.MAX_ANSWER_BYTES);
+        Keys<Bytes, Bytes> keys = db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
+        return PageCursor.of(Scan.prefix(prefix.text()).withPageSize(pageSize), Scan::after, keys::contentPage)
+                .map(entry -> new DumpEntry(entry.key(), entry.content()));
     }
 
     private void write(DumpEntry entry) throws IOException {
@@ -158,10 +169,10 @@ public final class DumpCommand extends ConsoleCommand {
             case TSV, CSV -> {
                 expiring += entry.hasExpiringValue() ? 1 : 0;
                 typed += entry.hasTypes() ? 1 : 0;
-                List<ByteString> values = entry.plainValues();
+                List<Bytes> values = entry.plainValues();
                 int written = siblings == Siblings.ALL ? values.size() : Math.min(1, values.size());
-                for (ByteString value : values.subList(0, written).reversed()) {
-                    line(DumpEntry.plain(entry.key(), List.of(value)));
+                for (Bytes value : values.subList(0, written).reversed()) {
+                    line(DumpEntry.plain(entry.key(), value));
                 }
             }
         }
@@ -175,7 +186,7 @@ public final class DumpCommand extends ConsoleCommand {
                                 entry.key().toByteArray(),
                                 entry.plainValues().getFirst().toByteArray()));
             } else {
-                format.ofLines().write(entry).writeTo(console.data());
+                console.data().writeBytes(format.ofLines().write(entry).toByteArray());
             }
             console.data().write('\n');
         } catch (BadLine | BadCsv cannot) {

@@ -1,48 +1,51 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Timestamp;
-import io.dotkv.cli.api.DisplayText;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import io.dotkv.client.strict.StrictEntry;
 import io.dotkv.kernel.Key;
-import io.dotkv.proto.replication.v1.Content;
-import io.dotkv.proto.replication.v1.DataType;
-import io.dotkv.proto.replication.v1.Expiry;
-import io.dotkv.proto.replication.v1.MapValue;
-import io.dotkv.proto.replication.v1.RegisterValue;
-import io.dotkv.proto.replication.v1.RegisterValues;
-import java.util.HashMap;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A key with its contents, as one line of a dump.
  *
  * @param content never empty; its register has the plain values
  */
-public record DumpEntry(ByteString key, Content content) {
-    /** A key with plain values only, newest first. */
-    public static DumpEntry plain(ByteString key, List<ByteString> values) {
-        RegisterValues.Builder register = RegisterValues.newBuilder();
-        values.forEach(value -> register.addValues(value(value)));
-        return new DumpEntry(key, Content.newBuilder().setRegister(register).build());
+public record DumpEntry(Bytes key, Content<Bytes> content) {
+    /** A key with one plain value and nothing else. */
+    public static DumpEntry plain(Bytes key, Bytes value) {
+        return new DumpEntry(key, Content.ofValues(List.of(value)));
     }
 
-    private static RegisterValue value(ByteString bytes) {
-        return bytes.isValidUtf8()
-                ? RegisterValue.newBuilder().setValueBytes(bytes).build()
-                : RegisterValue.newBuilder().setRawValue(bytes).build();
-    }
-
-    /** The same, whose newest plain value expires. */
-    DumpEntry expiringAt(Timestamp time) {
-        Expiry.Builder expiry = Expiry.newBuilder().setType(DataType.REGISTER).setExpiresAt(time);
-        return new DumpEntry(key, content.toBuilder().addExpiries(expiry).build());
+    /** A strict key. Its time to live becomes an instant, by the clock of this machine. */
+    static DumpEntry of(StrictEntry<Bytes> entry) {
+        List<Content.Expiry<Bytes>> expiry = entry.ttl().stream()
+                .map(ttl -> Instant.now().truncatedTo(ChronoUnit.MILLIS).plus(ttl))
+                .map(time -> new Content.Expiry<Bytes>(DataType.REGISTER, Optional.empty(), 0, time))
+                .toList();
+        return new DumpEntry(
+                Bytes.of(entry.key()),
+                new Content<>(
+                        Set.of(DataType.REGISTER),
+                        List.of(entry.value()),
+                        Optional.empty(),
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        Map.of(),
+                        expiry));
     }
 
     /** Refuses what a strict key cannot hold. */
     void checkStrict() throws BadLine {
-        if (!key.isValidUtf8() || key.size() > Key.MAX_STRICT_BYTES) {
+        if (key.text().isEmpty() || key.size() > Key.MAX_STRICT_BYTES) {
             throw new BadLine("a strict key is text of up to " + Key.MAX_STRICT_BYTES + " bytes");
         } else if (hasTypes() || plainValues().size() != 1) {
             throw new BadLine("a strict key has one value, and no siblings or data types");
@@ -50,40 +53,43 @@ public record DumpEntry(ByteString key, Content content) {
     }
 
     /** The plain values, newest first. */
-    public List<ByteString> plainValues() {
-        return content.getRegister().getValuesList().stream()
-                .map(DisplayText::bytes)
-                .toList();
+    public List<Bytes> plainValues() {
+        return content.register();
     }
 
-    /** When the parts of a content expire. The keys are messages without the time. */
-    static Map<Expiry, Timestamp> expiries(Content content) {
-        Map<Expiry, Timestamp> times = new HashMap<>();
-        content.getExpiriesList()
-                .forEach(each -> times.put(each.toBuilder().clearExpiresAt().build(), each.getExpiresAt()));
-        return times;
+    /** When the plain value at this position expires. */
+    Optional<Instant> expiryOfValue(int position) {
+        Instant time = null;
+        for (Content.Expiry<Bytes> expiry : content.expiries()) {
+            time = expiry.type() == DataType.REGISTER && expiry.position() == position ? expiry.expiresAt() : time;
+        }
+        return Optional.ofNullable(time);
     }
 
     /** Whether a plain value expires. */
     boolean hasExpiringValue() {
-        return content.getExpiriesList().stream().anyMatch(expiry -> expiry.getType() == DataType.REGISTER);
+        return content.expiries().stream().anyMatch(expiry -> expiry.type() == DataType.REGISTER);
     }
 
     /** Whether there are counters, sets, flags, registers or maps. */
     public boolean hasTypes() {
-        return !content.toBuilder().clearRegister().clearExpiries().build().equals(Content.getDefaultInstance());
+        return content.types().size() > (content.has(DataType.REGISTER) ? 1 : 0);
     }
 
     /** The plain value, when there is one and nothing else. */
-    Optional<ByteString> onlyValue() {
-        return content.getRegister().getValuesCount() == 1 && !hasTypes() && content.getExpiriesCount() == 0
+    Optional<Bytes> onlyValue() {
+        return plainValues().size() == 1 && !hasTypes() && content.expiries().isEmpty()
                 ? Optional.of(plainValues().getFirst())
                 : Optional.empty();
     }
 
     /** Whether some register, also inside of maps, has several values, which were written concurrently. */
     public boolean hasSiblings() {
-        return !newest(content).equals(content);
+        return hasSiblings(content);
+    }
+
+    private static boolean hasSiblings(Content<Bytes> content) {
+        return content.register().size() > 1 || content.map().values().stream().anyMatch(DumpEntry::hasSiblings);
     }
 
     /** The same with the newest value alone of each register. */
@@ -91,17 +97,17 @@ public record DumpEntry(ByteString key, Content content) {
         return new DumpEntry(key, newest(content));
     }
 
-    private static Content newest(Content content) {
-        Content.Builder newest = content.toBuilder();
-        if (content.getRegister().getValuesCount() > 1) {
-            newest.setRegister(
-                    RegisterValues.newBuilder().addValues(content.getRegister().getValues(0)));
-        }
-        if (content.hasMap()) {
-            MapValue.Builder map = MapValue.newBuilder();
-            content.getMap().getFieldsMap().forEach((name, field) -> map.putFields(name, newest(field)));
-            newest.setMap(map);
-        }
-        return newest.build();
+    private static Content<Bytes> newest(Content<Bytes> content) {
+        Map<String, Content<Bytes>> map = new LinkedHashMap<>();
+        content.map().forEach((name, field) -> map.put(name, newest(field)));
+        return new Content<>(
+                content.types(),
+                content.register().stream().limit(1).toList(),
+                content.lastWrite(),
+                content.counter(),
+                content.set(),
+                content.removeWinsSet(),
+                map,
+                content.expiries());
     }
 }

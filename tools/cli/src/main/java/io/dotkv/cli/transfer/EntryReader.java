@@ -1,6 +1,6 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** Reads the entries on the lines of one input, and warns of what may be meant otherwise. Not thread-safe. */
 final class EntryReader implements EntryInput {
-    private static final ByteString RETURN = ByteString.copyFromUtf8("\r");
+    private static final Bytes RETURN = Bytes.of("\r");
 
     private final Lines lines;
     private final Format format;
@@ -37,14 +37,14 @@ final class EntryReader implements EntryInput {
     }
 
     private Optional<DumpEntry> read(Lines.Line line) throws BadLine {
-        ByteString bytes = line.bytes();
+        Bytes bytes = line.bytes();
         if (TextInput.isEmptyLine(bytes)) {
             return Optional.empty();
         } else if (format != Format.TSV) {
             return Optional.of(format.read(bytes));
         }
         boolean dropsReturn = !keepsReturns && bytes.endsWith(RETURN);
-        DumpEntry entry = format.read(dropsReturn ? bytes.substring(0, bytes.size() - 1) : bytes);
+        DumpEntry entry = format.read(dropsReturn ? bytes.slice(0, bytes.size() - 1) : bytes);
         if (dropsReturn && !toldReturn) {
             toldReturn = true;
             warn.accept("warning: line " + line.number() + " ends with a carriage return, which is taken as part of the"

@@ -1,11 +1,11 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
 import io.dotkv.kernel.Key;
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -18,13 +18,13 @@ public enum Format {
      */
     JSONL {
         @Override
-        public DumpEntry read(ByteString line) throws BadLine {
+        public DumpEntry read(Bytes line) throws BadLine {
             return checked(JsonEntry.read(text(line)));
         }
 
         @Override
-        public ByteString write(DumpEntry entry) {
-            return ByteString.copyFromUtf8(JsonEntry.write(entry));
+        public Bytes write(DumpEntry entry) {
+            return Bytes.of(JsonEntry.write(entry));
         }
     },
 
@@ -34,7 +34,7 @@ public enum Format {
      */
     TSV {
         @Override
-        public DumpEntry read(ByteString line) throws BadLine {
+        public DumpEntry read(Bytes line) throws BadLine {
             int tab = indexOf(line, '\t');
             if (tab < 0) {
                 throw new BadLine("it has no tab between a key and a value"
@@ -43,13 +43,13 @@ public enum Format {
                                 ? "; if this is CSV, load it with --format csv"
                                 : ""));
             }
-            return checked(DumpEntry.plain(line.substring(0, tab), List.of(line.substring(tab + 1))));
+            return checked(DumpEntry.plain(line.slice(0, tab), line.slice(tab + 1, line.size())));
         }
 
         @Override
-        public ByteString write(DumpEntry entry) throws BadLine {
-            ByteString key = entry.key();
-            ByteString value = entry.onlyValue()
+        public Bytes write(DumpEntry entry) throws BadLine {
+            Bytes key = entry.key();
+            Bytes value = entry.onlyValue()
                     .orElseThrow(() -> new BadLine("only one plain value without expiry can be written; use jsonl"));
             if (indexOf(key, '\t') >= 0 || indexOf(key, '\n') >= 0 || indexOf(value, '\n') >= 0) {
                 throw new BadLine("a tab in the key or a line break cannot be written as key, tab, value; use jsonl");
@@ -57,18 +57,17 @@ public enum Format {
             if (value.endsWith(RETURN)) {
                 throw new BadLine("a carriage return at the end would be read as part of the line break; use jsonl");
             }
-            ByteString line = key.concat(TAB).concat(value);
-            if (!TextInput.isPlain(
-                    line.substring(0, Math.min(HEAD, line.size())).toByteArray())) {
+            Bytes line = key.concat(TAB).concat(value);
+            if (!TextInput.isPlain(line.slice(0, Math.min(HEAD, line.size())).toByteArray())) {
                 throw new BadLine("at the beginning of a file it would not be read as text; use jsonl");
             }
             return line;
         }
     };
 
-    private static final ByteString TAB = ByteString.copyFromUtf8("\t");
-    private static final ByteString RETURN = ByteString.copyFromUtf8("\r");
-    private static final ByteString BRACE = ByteString.copyFromUtf8("{");
+    private static final Bytes TAB = Bytes.of("\t");
+    private static final Bytes RETURN = Bytes.of("\r");
+    private static final Bytes BRACE = Bytes.of("{");
     private static final Pattern JSON_OBJECT = Pattern.compile("\\s*\\{\\s*\"");
     private static final Pattern JSON = Pattern.compile("\\s*[\\[{]\\s*([\"\\[{]|$)");
     private static final int HEAD = 16;
@@ -78,9 +77,9 @@ public enum Format {
      * both formats or of none.
      */
     public static Format of(Path file, BufferedInputStream in) throws IOException {
-        ByteString line = TextInput.firstLine(in);
+        Bytes line = TextInput.firstLine(in);
         boolean hasTab = indexOf(line, '\t') > 0;
-        boolean isObject = JSON_OBJECT.matcher(line.toStringUtf8()).lookingAt();
+        boolean isObject = JSON_OBJECT.matcher(lenient(line)).lookingAt();
         if (hasTab != isObject) {
             return hasTab ? TSV : JSONL;
         }
@@ -96,11 +95,11 @@ public enum Format {
 
     /** Whether the first line of an input has a tab behind a key, or begins as JSON does. */
     static boolean beginsEntries(BufferedInputStream in) throws IOException {
-        ByteString line = TextInput.firstLine(in);
-        return indexOf(line, '\t') > 0 || JSON.matcher(line.toStringUtf8()).lookingAt();
+        Bytes line = TextInput.firstLine(in);
+        return indexOf(line, '\t') > 0 || JSON.matcher(lenient(line)).lookingAt();
     }
 
-    private boolean canRead(ByteString line) {
+    private boolean canRead(Bytes line) {
         try {
             return !read(line).key().isEmpty();
         } catch (BadLine bad) {
@@ -109,10 +108,10 @@ public enum Format {
     }
 
     /** The entry on a line, given without its line break. */
-    public abstract DumpEntry read(ByteString line) throws BadLine;
+    public abstract DumpEntry read(Bytes line) throws BadLine;
 
     /** The line of an entry, without a line feed. */
-    public abstract ByteString write(DumpEntry entry) throws BadLine;
+    public abstract Bytes write(DumpEntry entry) throws BadLine;
 
     static DumpEntry checked(DumpEntry entry) throws BadLine {
         if (entry.key().isEmpty()) {
@@ -124,7 +123,7 @@ public enum Format {
         return entry;
     }
 
-    static int indexOf(ByteString bytes, char wanted) {
+    static int indexOf(Bytes bytes, char wanted) {
         for (int index = 0; index < bytes.size(); index++) {
             if (bytes.byteAt(index) == wanted) {
                 return index;
@@ -133,11 +132,13 @@ public enum Format {
         return -1;
     }
 
-    private static String text(ByteString line) throws BadLine {
-        if (!line.isValidUtf8()) {
-            throw new BadLine("it is not UTF-8");
-        }
-        return line.toStringUtf8();
+    private static String text(Bytes line) throws BadLine {
+        return line.text().orElseThrow(() -> new BadLine("it is not UTF-8"));
+    }
+
+    /** The text in which what is not UTF-8 is replaced. */
+    static String lenient(Bytes bytes) {
+        return new String(bytes.toByteArray(), StandardCharsets.UTF_8);
     }
 
     @Override

@@ -1,15 +1,16 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
 /** Splits a stream of bytes into lines of limited length. Not thread-safe. */
 final class Lines {
     /** A line: its number from 1, and its bytes without the line feed; a line that is too long is cut, and says so. */
-    record Line(long number, ByteString bytes, boolean cut) {}
+    record Line(long number, Bytes bytes, boolean cut) {}
 
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -51,7 +52,7 @@ final class Lines {
             ended = end < limit;
             position = ended ? end + 1 : end;
         }
-        return Optional.of(new Line(number, ByteString.copyFrom(line, 0, length), cut));
+        return Optional.of(new Line(number, Bytes.copyOf(ByteBuffer.wrap(line, 0, length)), cut));
     }
 
     /** How many bytes were taken from the stream. */

@@ -3,6 +3,7 @@ package io.dotkv.cli.transfer;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.CheckedOutput;
+import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.EndpointOption;
@@ -14,15 +15,13 @@ import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.cli.transfer.csv.CsvReadOptions;
-import io.dotkv.client.internal.Channels;
-import io.dotkv.client.internal.Route;
-import io.dotkv.client.internal.StrictRoute;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +67,17 @@ import picocli.CommandLine.Parameters;
             ExitCode.LINE_INTERNAL
         })
 public final class LoadCommand extends ConsoleCommand {
+    /** How requests are sent. */
+    enum Sending {
+        STREAM,
+        UNARY;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     @Parameters(index = "0", paramLabel = "FILE", description = "The file; - is standard input.")
     private Path file = Path.of("-");
 
@@ -93,9 +103,9 @@ public final class LoadCommand extends ConsoleCommand {
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description = "How requests are sent, over one stream per endpoint or as single calls: "
+            description = "How requests are sent, over one stream per node or as single calls: "
                     + "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private Route.Path path = Route.Path.STREAM;
+    private Sending path = Sending.STREAM;
 
     @Option(
             names = "--patience",
@@ -158,17 +168,13 @@ public final class LoadCommand extends ConsoleCommand {
     }
 
     private int load(LoadFiles files, LoadInput input) throws IOException, InterruptedException {
-        LoadSettings settings =
-                new LoadSettings(fromLine, dryRun, strict.isGiven(), level.message(), inFlight, timeout, patience);
+        LoadSettings settings = new LoadSettings(fromLine, dryRun, strict.isGiven(), level.level(), inFlight, patience);
         long sizeBytes = files.sizeBytes();
         Optional<CheckedOutput> failedLines = files.openFailed();
         ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines, input.head());
         LoadReport report;
-        try (Channels channels = new Channels(endpoint.credentials().read())) {
-            List<Route> routes = endpoint.all().stream()
-                    .map(each -> settings.isStrict() ? new StrictRoute(each, channels) : path.to(each, channels))
-                    .toList();
-            Loader loader = new Loader(settings, routes, channels.loop(), progress);
+        try (DotKv db = open()) {
+            Loader loader = new Loader(settings, db, progress);
             Interruption interruption = Interruption.showing(() -> interrupt(loader, progress));
             report = loader.load(input.entries(keepsReturns, progress::warn));
             interruption.close();
@@ -187,11 +193,22 @@ public final class LoadCommand extends ConsoleCommand {
         return end(report, progress, gaveUp);
     }
 
+    /** A client that finds the replicas of each key. The number of entries in flight bounds its memory. */
+    private DotKv open() {
+        return Connection.open(endpoint.settings(patience)
+                        .retry(Retry.FAIL_OVER)
+                        .discovery(true)
+                        .pipelining(path == Sending.STREAM)
+                        .maxInFlight(inFlight)
+                        .maxPendingBytes(Long.MAX_VALUE))
+                .withAttemptTimeout(timeout);
+    }
+
     /** Shows what became of the load until a signal stopped it. */
     private void interrupt(Loader loader, ProgressLine progress) {
-        loader.stop();
+
         try {
-            var _ = end(loader.reportWithin(timeout.plusSeconds(1)), progress, "interrupted");
+            var _ = end(loader.stop(timeout), progress, "interrupted");
             var _ = console.bytes().flushed();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -1,6 +1,6 @@
 package io.dotkv.cli.transfer;
 
-import io.dotkv.proto.replication.v1.Consistency;
+import io.dotkv.client.call.Consistency;
 import java.time.Duration;
 
 /**
@@ -11,14 +11,7 @@ import java.time.Duration;
  * @param isStrict whether entries become strict keys
  * @param consistency how many replicas must have stored each entry
  * @param inFlight how many entries wait for an answer at once; each is held in memory
- * @param attempt for how long one try of one operation may take
  * @param patience for how long one operation is tried again before its entry counts as failed
  */
 public record LoadSettings(
-        long fromLine,
-        boolean dryRun,
-        boolean isStrict,
-        Consistency consistency,
-        int inFlight,
-        Duration attempt,
-        Duration patience) {}
+        long fromLine, boolean dryRun, boolean isStrict, Consistency consistency, int inFlight, Duration patience) {}

@@ -1,16 +1,16 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
-import io.dotkv.client.internal.LoadSpread;
-import io.dotkv.client.internal.RetryDecision;
-import io.dotkv.client.internal.Route;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.data.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,15 +23,15 @@ import java.util.concurrent.TimeUnit;
  * <p>A load that ends before its input does says from which line to go on: every line before it is loaded, bad or
  * refused.
  *
- * <p>Threading: {@link #load} is called once and blocks; answers arrive on the event loop. State is guarded by the
- * object.
+ * <p>Threading: {@link #load} is called once and blocks; answers arrive on the client's I/O thread. State is guarded by
+ * the object.
  */
-public final class Loader {
-    final LoadSettings settings;
-    final LoadSpread spread;
-    final ScheduledExecutorService timer;
+final class Loader {
+    private final LoadSettings settings;
+    private final DotKv db;
+    private final EntryWriter writer;
     private final ProgressLine watcher;
-    private final Map<ByteString, Long> linesInFlight = new HashMap<>();
+    private final Map<Bytes, Long> linesInFlight = new HashMap<>();
     private long startNanos;
     private long loaded;
     private long badLines;
@@ -41,14 +41,15 @@ public final class Loader {
     private long lastLoadedNanos;
     private long nextLine = 1;
     private long firstLostLine = Long.MAX_VALUE;
+    private boolean hasInput = true;
     private boolean stopped;
     private Optional<String> brokenInput = Optional.empty();
 
-    /** A load over these routes; the timer belongs to them. */
-    Loader(LoadSettings settings, List<Route> routes, ScheduledExecutorService timer, ProgressLine watcher) {
+    /** @param db retries each call for the patience of the settings */
+    Loader(LoadSettings settings, DotKv db, ProgressLine watcher) {
         this.settings = settings;
-        this.spread = new LoadSpread(routes, System.nanoTime());
-        this.timer = timer;
+        this.db = db;
+        this.writer = new EntryWriter(db, settings.consistency());
         this.watcher = watcher;
     }
 
@@ -88,11 +89,28 @@ public final class Loader {
             } else if (settings.dryRun()) {
                 checked();
             } else if (enter(line, entry.get().key())) {
-                new LoadingEntry(this, line, entry.get()).go();
+                write(line, entry.get());
             }
         } catch (BadLine bad) {
             bad(line, bad.why());
         }
+    }
+
+    private void write(Lines.Line line, DumpEntry entry) {
+        long beganNanos = System.nanoTime();
+        var _ = (settings.isStrict() ? writer.writeStrict(entry) : writer.write(entry)).whenComplete((_, thrown) -> {
+            if (thrown == null) {
+                acknowledged(entry);
+            } else {
+                failed(
+                        line,
+                        entry,
+                        beganNanos,
+                        thrown instanceof CompletionException
+                                ? Objects.requireNonNullElse(thrown.getCause(), thrown)
+                                : thrown);
+            }
+        });
     }
 
     private synchronized void begin(Lines.Line line) {
@@ -115,7 +133,7 @@ public final class Loader {
     }
 
     /** Waits until the entry may fly; false when the load is stopped before. */
-    private synchronized boolean enter(Lines.Line line, ByteString key) throws InterruptedException {
+    private synchronized boolean enter(Lines.Line line, Bytes key) throws InterruptedException {
         while (!stopped && (linesInFlight.size() >= settings.inFlight() || linesInFlight.containsKey(key))) {
             wait();
         }
@@ -126,13 +144,25 @@ public final class Loader {
         return !stopped;
     }
 
-    /** Takes no further line, and tries nothing again. Entries in flight may still be acknowledged. */
-    public synchronized void stop() {
-        stopped = true;
-        notifyAll();
+    /**
+     * Takes no further line, gives the entries in flight so long, and then ends them by closing the client.
+     *
+     * @return what has become of the load
+     */
+    LoadReport stop(Duration grace) throws InterruptedException {
+        synchronized (this) {
+            stopped = true;
+            notifyAll();
+            long end = System.nanoTime() + grace.toNanos();
+            for (long left = grace.toNanos(); !linesInFlight.isEmpty() && left > 0; left = end - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        }
+        db.close();
+        return report();
     }
 
-    synchronized boolean isStopped() {
+    private synchronized boolean isStopped() {
         return stopped;
     }
 
@@ -145,22 +175,14 @@ public final class Loader {
     }
 
     private synchronized LoadReport finish() throws InterruptedException {
+        hasInput = false;
         while (!linesInFlight.isEmpty()) {
             wait();
         }
         return report();
     }
 
-    /** Waits until nothing is in flight any more, but not for long; what has become of the load so far. */
-    public synchronized LoadReport reportWithin(Duration time) throws InterruptedException {
-        long end = System.nanoTime() + time.toNanos();
-        for (long left = time.toNanos(); !linesInFlight.isEmpty() && left > 0; left = end - System.nanoTime()) {
-            TimeUnit.NANOSECONDS.timedWait(this, left);
-        }
-        return report();
-    }
-
-    private LoadReport report() {
+    private synchronized LoadReport report() {
         long firstInFlight =
                 linesInFlight.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
         long goOnAt = Math.max(settings.fromLine(), Math.min(nextLine, Math.min(firstInFlight, firstLostLine)));
@@ -175,24 +197,34 @@ public final class Loader {
                 System.nanoTime() - startNanos);
     }
 
-    synchronized void acknowledged(DumpEntry entry) {
+    private synchronized void acknowledged(DumpEntry entry) {
         loaded++;
         lastLoadedNanos = System.nanoTime();
         leave(entry);
     }
 
     /** An entry failed for good. */
-    synchronized void failed(Lines.Line line, DumpEntry entry, RetryDecision verdict, String why) {
-        switch (verdict) {
-            case NOT_APPLIED -> notApplied++;
-            case UNKNOWN_OUTCOME -> unknown++;
-            case REFUSED, INTERNAL -> refused++;
+    private synchronized void failed(Lines.Line line, DumpEntry entry, long beganNanos, Throwable thrown) {
+        int kind = thrown instanceof DotKvException failure ? ExitCode.of(failure) : ExitCode.UNKNOWN_OUTCOME;
+        switch (kind) {
+            case ExitCode.UNAVAILABLE -> notApplied++;
+            case ExitCode.UNKNOWN_OUTCOME -> unknown++;
+            default -> refused++;
         }
-        watcher.failed(line.number(), line.bytes(), why);
-        if (verdict != RetryDecision.REFUSED) {
+        watcher.failed(
+                line.number(),
+                line.bytes(),
+                thrown instanceof DotKvException failure
+                        ? failure.reason() + ": " + failure.getMessage()
+                        : thrown.toString());
+        if (kind != ExitCode.REFUSED) {
             firstLostLine = Math.min(firstLostLine, line.number());
-            stopped |=
-                    System.nanoTime() - lastLoadedNanos >= settings.patience().toNanos();
+            long now = System.nanoTime();
+            // The client ends its retries a little before the patience does.
+            boolean wasRetriedInVain =
+                    kind != ExitCode.INTERNAL && now - lastLoadedNanos >= (now - beganNanos) / 10 * 9;
+            stopped |= (hasInput && wasRetriedInVain)
+                    || now - lastLoadedNanos >= settings.patience().toNanos();
         }
         leave(entry);
     }

@@ -1,89 +1,100 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.Client;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.storage.StoredRow;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import io.dotkv.client.data.Page;
 import io.dotkv.kernel.Actor;
-import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.types.Content;
-import io.dotkv.proto.storage.v1.Dot;
-import io.dotkv.proto.storage.v1.KeyedRow;
-import io.dotkv.proto.storage.v1.Leaf;
-import io.dotkv.proto.storage.v1.Page;
-import io.dotkv.proto.storage.v1.Refusal;
-import io.dotkv.proto.storage.v1.ScanRequest;
-import io.dotkv.proto.storage.v1.ScanResponse;
-import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import io.dotkv.wire.ContentCodec;
-import java.util.ArrayList;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/** Reads the entries of one node's storage through {@code StorageService.Scan}, without other nodes. */
-public final class LocalScan implements EntrySource {
-    private final Client client;
-    private final ScanRequest.Builder request;
-    private boolean more = true;
-
-    /** A scan of all keys with this prefix, through a client of that one node. */
-    public LocalScan(Client client, ByteString prefix, int pageSize) {
-        this.client = client;
-        this.request = ScanRequest.newBuilder().setPrefix(prefix).setLimit(pageSize);
+/** Reads the entries of one node's storage without other nodes, and so decodes its rows as a node would. */
+record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
+    Page<DumpEntry> page(Optional<String> after) {
+        Page<StoredRow> rows = db.admin().storage(node).page(prefix, pageSize, after);
+        return new Page<>(
+                rows.items().stream()
+                        .map(this::entry)
+                        .filter(entry -> !entry.content().isEmpty())
+                        .toList(),
+                rows.nextToken());
     }
 
-    @Override
-    public boolean hasNext() {
-        return more;
-    }
-
-    @Override
-    public List<DumpEntry> nextPage() throws CallFailed {
-        ScanResponse response = client.read(StorageServiceGrpc.getScanMethod(), request.build());
-        if (!response.hasPage()) {
-            Refusal refusal = response.getRefusal();
-            throw CallFailed.ofRefusal(
-                    client.endpoints().getFirst(),
-                    refusal.getReason().name(),
-                    refusal.getReason() + ": " + refusal.getDetail());
-        }
-        Page page = response.getPage();
-        more = !page.getLast() && page.getRowsCount() > 0;
-        if (more) {
-            request.setAfter(page.getRows(page.getRowsCount() - 1).getKey());
-        }
-        List<DumpEntry> entries = new ArrayList<>(page.getRowsCount());
-        for (KeyedRow row : page.getRowsList()) {
-            Content content = content(row);
-            if (!content.isEmpty()) {
-                entries.add(new DumpEntry(row.getKey(), ContentCodec.encode(content)));
-            }
-        }
-        return entries;
-    }
-
-    private Content content(KeyedRow row) throws CallFailed {
+    private DumpEntry entry(StoredRow row) {
+        List<Leaf> leaves = row.leaves().stream()
+                .map(LocalScan::leaf)
+                .filter(leaf -> !leaf.isExpiredAt(System.currentTimeMillis()))
+                .toList();
         try {
-            return Content.of(row.getRow().getLeavesList().stream()
-                    .map(LocalScan::leaf)
-                    .filter(leaf -> !leaf.isExpiredAt(System.currentTimeMillis()))
-                    .toList());
+            return new DumpEntry(row.key(), content(io.dotkv.kernel.types.Content.of(leaves)));
         } catch (MalformedException unknownType) {
-            throw CallFailed.ofRefusal(
-                    client.endpoints().getFirst(),
+            throw new RefusedException(
+                    "The key " + Format.lenient(row.key()) + " holds what this program cannot read: "
+                            + unknownType.getMessage(),
+                    ErrorCode.FAILED_PRECONDITION,
                     "UNKNOWN_TYPE",
-                    "The key " + row.getKey().toStringUtf8() + " holds what this program cannot read: "
-                            + unknownType.getMessage());
+                    node);
         }
     }
 
-    private static io.dotkv.kernel.Leaf leaf(Leaf leaf) {
-        Dot dot = leaf.getDot();
-        return new io.dotkv.kernel.Leaf(
-                new io.dotkv.kernel.Dot(new Actor(dot.getNode(), dot.getBoot()), dot.getCounter()),
-                Bytes.wrap(leaf.getPath().toByteArray()),
-                new HybridTime(leaf.getTime()),
-                Bytes.wrap(leaf.getPayload().toByteArray()),
-                leaf.getExpiresMillis());
+    private static Leaf leaf(StoredRow.Leaf leaf) {
+        return new Leaf(
+                new Dot(new Actor(leaf.node(), leaf.boot()), leaf.counter()),
+                io.dotkv.kernel.Bytes.wrap(leaf.path().toByteArray()),
+                new HybridTime(leaf.hybridTime()),
+                io.dotkv.kernel.Bytes.wrap(leaf.payload().toByteArray()),
+                leaf.expiresAt().map(Instant::toEpochMilli).orElse(0L));
+    }
+
+    private static Content<Bytes> content(io.dotkv.kernel.types.Content stored) {
+        Map<String, Content<Bytes>> map = new LinkedHashMap<>();
+        stored.fields().forEach((name, field) -> map.put(Format.lenient(bytes(name)), content(field)));
+        return new Content<>(
+                stored.types().stream().map(LocalScan::type).collect(Collectors.toSet()),
+                stored.values().stream().map(LocalScan::bytes).toList(),
+                stored.lastWrite().map(LocalScan::bytes),
+                stored.counter().orElse(0),
+                new TreeSet<>(stored.addWinsSet().stream().map(LocalScan::bytes).toList()),
+                new TreeSet<>(
+                        stored.removeWinsSet().stream().map(LocalScan::bytes).toList()),
+                map,
+                stored.expiries().stream()
+                        .map(expiry -> new Content.Expiry<>(
+                                type(expiry.type()),
+                                Optional.of(bytes(expiry.element())).filter(element -> !element.isEmpty()),
+                                expiry.position(),
+                                Instant.ofEpochMilli(expiry.millis())))
+                        .toList());
+    }
+
+    private static Bytes bytes(io.dotkv.kernel.Bytes bytes) {
+        return Bytes.copyOf(bytes.array());
+    }
+
+    private static DataType type(io.dotkv.kernel.types.DataType type) {
+        return switch (type) {
+            case REGISTER -> DataType.REGISTER;
+            case LAST_WRITE -> DataType.LAST_WRITE;
+            case COUNTER -> DataType.COUNTER;
+            case ADD_WINS_SET -> DataType.SET;
+            case REMOVE_WINS_SET -> DataType.REMOVE_WINS_SET;
+            case ENABLE_WINS_FLAG -> DataType.FLAG;
+            case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
+            case MAP -> DataType.MAP;
+        };
     }
 }

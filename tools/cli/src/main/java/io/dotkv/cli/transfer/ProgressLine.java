@@ -1,10 +1,10 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
 import io.dotkv.cli.api.CheckedOutput;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.OutputLost;
 import io.dotkv.cli.format.Progress;
+import io.dotkv.client.data.Bytes;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class ProgressLine {
         this.failedLines = failedLines;
     }
 
-    synchronized void failed(long lineNumber, ByteString line, String why) {
+    synchronized void failed(long lineNumber, Bytes line, String why) {
         failures++;
         if (failures <= FAILURES_SHOWN) {
             progress.say("line " + lineNumber + " was not loaded: " + why);
@@ -52,10 +52,10 @@ final class ProgressLine {
     }
 
     /** A load goes on when its failed lines cannot be kept: what can be loaded is loaded. */
-    private void keep(CheckedOutput file, ByteString line) {
+    private void keep(CheckedOutput file, Bytes line) {
         try {
             file.write(head, 0, failures == 1 ? head.length : 0);
-            line.writeTo(file);
+            file.write(line.toByteArray());
             file.write('\n');
         } catch (OutputLost lost) {
             notKept(lost);

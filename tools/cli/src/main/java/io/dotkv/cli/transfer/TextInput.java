@@ -2,8 +2,9 @@ package io.dotkv.cli.transfer;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.io.CharSource;
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -249,7 +250,7 @@ public final class TextInput {
      * Whether a line holds nothing: at most spaces, tabs, its line break and the Ctrl-Z that ends a file of DOS. Spaces
      * in front of a tab are a key.
      */
-    public static boolean isEmptyLine(ByteString line) {
+    public static boolean isEmptyLine(Bytes line) {
         for (int index = 0; index < line.size(); index++) {
             byte each = line.byteAt(index);
             if (each != ' ' && each != '\t' && each != '\r' && each != CTRL_Z) {
@@ -260,12 +261,12 @@ public final class TextInput {
     }
 
     /** The first line that is not empty, or its beginning, without its line feed; the stream is left where it was. */
-    static ByteString firstLine(BufferedInputStream in) throws IOException {
+    static Bytes firstLine(BufferedInputStream in) throws IOException {
         in.mark(BUFFER_BYTES);
-        ByteString.Output line = ByteString.newOutput();
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int count = 0; count < BUFFER_BYTES; count++) {
             int next = in.read();
-            if (next == '\n' && isEmptyLine(line.toByteString())) {
+            if (next == '\n' && isEmptyLine(Bytes.copyOf(line.toByteArray()))) {
                 line.reset();
             } else if (next < 0 || next == '\n') {
                 break;
@@ -274,6 +275,6 @@ public final class TextInput {
             }
         }
         in.reset();
-        return line.toByteString();
+        return Bytes.copyOf(line.toByteArray());
     }
 }

@@ -1,6 +1,6 @@
 package io.dotkv.cli.transfer;
 
-import com.google.protobuf.ByteString;
+import io.dotkv.client.data.Bytes;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -17,11 +17,11 @@ public final class TsvWarnings {
     private static final Pattern VALUE_TITLE = Pattern.compile("(?i)\\W*(values?|name)\\W*");
     private static final Pattern WORDS = Pattern.compile("\\W*\\p{L}{2}[\\p{L} _]*\\W*");
     private static final Pattern NUMBER = Pattern.compile("\\W*[0-9][0-9.,]*\\W*");
-    private static final ByteString QUOTE = ByteString.copyFromUtf8("\"");
-    private static final ByteString SEP = ByteString.copyFromUtf8("sep=");
-    private static final ByteString MARK = ByteString.copyFromUtf8("\uFEFF");
-    private static final ByteString SPACE = ByteString.copyFromUtf8(" ");
-    private static final ByteString NO_BREAK_SPACE = ByteString.copyFromUtf8("\u00A0");
+    private static final Bytes QUOTE = Bytes.of("\"");
+    private static final Bytes SEP = Bytes.of("sep=");
+    private static final Bytes MARK = Bytes.of("\uFEFF");
+    private static final Bytes SPACE = Bytes.of(" ");
+    private static final Bytes NO_BREAK_SPACE = Bytes.of("\u00A0");
 
     private enum Kind {
         HEADER("looks like a header, but is taken as a key and a value. Remove it, or use load --format csv"),
@@ -51,24 +51,24 @@ public final class TsvWarnings {
     }
 
     /** Looks at the next entry. */
-    public void look(long line, ByteString key, ByteString value) {
+    public void look(long line, Bytes key, Bytes value) {
         lookForHeader(line, key, value);
         lookAtKey(line, key);
         tell(Kind.QUOTES, line, value.startsWith(QUOTE));
         tell(Kind.COLUMNS, line, !told.contains(Kind.COLUMNS) && Format.indexOf(value, '\t') >= 0);
         tell(Kind.RETURN, line, !told.contains(Kind.RETURN) && hasReturnWithin(value));
-        tell(Kind.ENCODING, line, !value.isValidUtf8());
+        tell(Kind.ENCODING, line, !told.contains(Kind.ENCODING) && value.text().isEmpty());
     }
 
     /** Looks at a key, which may be alone on its line. */
-    public void lookAtKey(long line, ByteString key) {
+    public void lookAtKey(long line, Bytes key) {
         tell(Kind.QUOTES, line, key.startsWith(QUOTE));
         tell(Kind.RETURN, line, hasReturnWithin(key));
         tell(Kind.SPACES, line, key.startsWith(MARK) || isAtAnEnd(SPACE, key) || isAtAnEnd(NO_BREAK_SPACE, key));
-        tell(Kind.ENCODING, line, !key.isValidUtf8());
+        tell(Kind.ENCODING, line, !told.contains(Kind.ENCODING) && key.text().isEmpty());
     }
 
-    private void lookForHeader(long line, ByteString key, ByteString value) {
+    private void lookForHeader(long line, Bytes key, Bytes value) {
         if (entries == 0) {
             firstLine = line;
             isWordsAboveNumbers = is(WORDS, value);
@@ -81,16 +81,16 @@ public final class TsvWarnings {
         entries++;
     }
 
-    private static boolean is(Pattern form, ByteString cell) {
-        return cell.size() <= SHORT_BYTES && form.matcher(cell.toStringUtf8()).matches();
+    private static boolean is(Pattern form, Bytes cell) {
+        return cell.size() <= SHORT_BYTES && form.matcher(Format.lenient(cell)).matches();
     }
 
-    private static boolean hasReturnWithin(ByteString cell) {
+    private static boolean hasReturnWithin(Bytes cell) {
         int at = Format.indexOf(cell, '\r');
         return at >= 0 && at < cell.size() - 1;
     }
 
-    private static boolean isAtAnEnd(ByteString blank, ByteString key) {
+    private static boolean isAtAnEnd(Bytes blank, Bytes key) {
         return key.startsWith(blank) || key.endsWith(blank);
     }
 

@@ -1,7 +1,7 @@
 /**
  * {@code dotkv dump} and {@code dotkv load}. {@link io.dotkv.cli.transfer.Format} is how an entry is written on a line,
- * {@link io.dotkv.cli.transfer.Loader} puts the entries of a {@code LoadInput}, which may be CSV,
- * {@link io.dotkv.cli.transfer.EntrySource} reads them back in key order.
+ * {@code Loader} keeps the entries of a load in flight and counts their ends, and {@code EntryWriter} makes the calls
+ * for one. The client routes and retries them.
  */
 @NullMarked
 package io.dotkv.cli.transfer;

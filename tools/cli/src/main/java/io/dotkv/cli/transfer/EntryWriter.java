@@ -1,0 +1,98 @@
+package io.dotkv.cli.transfer;
+
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Consistency;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.keys.AsyncKeys;
+import io.dotkv.client.keys.PutOptions;
+import io.dotkv.client.strict.AsyncStrict;
+import io.dotkv.client.strict.StrictOptions;
+import io.dotkv.client.types.AsyncTypes;
+import io.dotkv.client.types.UpdateOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Makes the calls by which one entry is loaded, one after the other. The client routes and retries each of them.
+ *
+ * <p>One plain value is one put. Several are put with one context that covers what was there before, so that they stay
+ * side by side; the oldest first, so that the order is kept. Data types are read, and what differs is changed.
+ */
+final class EntryWriter {
+    private final AsyncKeys<Bytes, Bytes> keys;
+
+    private final AsyncTypes<Bytes, Bytes> types;
+    private final AsyncStrict<Bytes> strict;
+
+    EntryWriter(DotKv db, Consistency level) {
+        // In a session, a value replaces an earlier one of its key also if another replica coordinates it.
+        this.keys = db.keys(Codec.binary(), Codec.binary())
+                .withConsistency(level)
+                .session()
+                .async();
+        this.types =
+                db.types(Codec.binary(), Codec.binary()).withConsistency(level).async();
+        this.strict = db.strict(Codec.binary()).async();
+    }
+
+    CompletionStage<?> write(DumpEntry entry) {
+        CompletionStage<?> values = switch (entry.plainValues().size()) {
+            case 0 -> CompletableFuture.completedFuture(entry);
+            case 1 -> put(entry, 0, PutOptions.DEFAULT);
+            default -> putSiblings(entry);
+        };
+        return entry.hasTypes() ? values.thenCompose(_ -> changeTypes(entry)) : values;
+    }
+
+    /** A strict key takes only a time to live. */
+    CompletionStage<?> writeStrict(DumpEntry entry) {
+        StrictOptions options = entry.expiryOfValue(0)
+                .map(time -> Duration.ofMillis(Math.max(1, time.toEpochMilli() - System.currentTimeMillis())))
+                .map(StrictOptions.DEFAULT::withTtl)
+                .orElse(StrictOptions.DEFAULT);
+        return strict.put(entry.key().text().orElseThrow(), entry.plainValues().getFirst(), options);
+    }
+
+    private CompletionStage<?> put(DumpEntry entry, int position, PutOptions options) {
+        return keys.put(
+                entry.key(),
+                entry.plainValues().get(position),
+                entry.expiryOfValue(position).map(options::withExpiresAt).orElse(options));
+    }
+
+    private CompletionStage<?> putSiblings(DumpEntry entry) {
+        List<Integer> oldestFirst =
+                IntStream.range(0, entry.plainValues().size()).boxed().toList().reversed();
+        return keys.get(entry.key())
+                .thenCompose(before -> inOrder(
+                        oldestFirst,
+                        position -> put(entry, position, PutOptions.DEFAULT.withContext(before.context()))))
+                // The context of the last put does not cover the other values, which a later entry must replace.
+                .thenCompose(_ -> keys.get(entry.key()));
+    }
+
+    private CompletionStage<?> changeTypes(DumpEntry entry) {
+        return types.read(entry.key())
+                .thenCompose(present -> inOrder(
+                        ContentChanges.of(present.content(), entry.content()),
+                        update -> types.update(
+                                entry.key(),
+                                root -> update.changes().forEach(change -> change.accept(root)),
+                                update.expiresAt()
+                                        .map(UpdateOptions.DEFAULT::withExpiresAt)
+                                        .orElse(UpdateOptions.DEFAULT))));
+    }
+
+    private static <T> CompletionStage<?> inOrder(List<T> items, Function<T, CompletionStage<?>> call) {
+        CompletionStage<?> last = CompletableFuture.completedFuture(items);
+        for (T item : items) {
+            last = last.thenCompose(_ -> call.apply(item));
+        }
+        return last;
+    }
+}
