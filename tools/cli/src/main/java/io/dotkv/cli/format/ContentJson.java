@@ -3,7 +3,6 @@ package io.dotkv.cli.format;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +46,7 @@ public enum ContentJson {
         }
         json.with("lastWrite", content.lastWrite().map(ContentJson::value));
         if (content.has(DataType.MAP)) {
-            Map<String, Fields> map =
-                    this == DUMP ? new TreeMap<>(Comparator.comparing(Bytes::of)) : new LinkedHashMap<>();
+            Map<String, Fields> map = this == DUMP ? new TreeMap<>() : new LinkedHashMap<>();
             content.map().forEach((name, field) -> map.put(name, fields(field)));
             json.with("map", new Fields().with("fields", shown(map, map.isEmpty())));
         }
