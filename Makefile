@@ -29,11 +29,12 @@ PARALLEL := -T 1C
 BUF := npx --yes @bufbuild/buf@1.75.0
 
 MODULES := $(filter-out system-tests,$(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml))
+OF_PROGRAM := $(filter-out clients/testkit,$(MODULES))
 HOME_OF_PROGRAM := node-launcher/target/dotkv
 DISTRIBUTION := $(HOME_OF_PROGRAM)/lib/dotkv.jar
 SBOM := $(HOME_OF_PROGRAM)/sbom.cdx.json
 # With the folders, whose time changes when a file is deleted.
-SOURCES := $(shell find $(MODULES:%=%/src/main)) pom.xml $(MODULES:%=%/pom.xml)
+SOURCES := $(shell find $(OF_PROGRAM:%=%/src/main)) pom.xml $(OF_PROGRAM:%=%/pom.xml)
 
 .PHONY: build
 build: jdk ## build the distribution into node-launcher/target/dotkv, and nothing else
@@ -81,7 +82,7 @@ times:
 	echo "total time: $$(( $$(date +%s) - $$(stat -c %Y .test-started 2>/dev/null || stat -f %m .test-started) )) s"; rm -f .test-started
 
 # The main code was compiled for the distribution, against jars. Maven would compile it again, against folders.
-BUILT := -Dmaven.main.skip
+BUILT := -Dmaven.main.skip -Ddotkv.built
 SELECTION := $(if $(TAG),'-Dgroups=$(TAG)') $(if $(TESTS),'-Dtest=$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) \
   $(if $(TESTS)$(findstring soak,$(TAG)),,-DexcludedGroups=soak)
 

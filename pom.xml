@@ -38,8 +38,10 @@
     <module>node/discovery</module>
     <module>node/security</module>
     <module>node/telemetry</module>
+    <module>node/logging</module>
     <module>simulation</module>
     <module>node-launcher</module>
+    <module>clients/testkit</module>
     <module>system-tests</module>
   </modules>
 

@@ -86,6 +86,12 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>logging</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>simulation</artifactId>
     </dependency>
     <dependency>

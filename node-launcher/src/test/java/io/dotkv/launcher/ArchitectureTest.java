@@ -66,6 +66,7 @@ class ArchitectureTest {
                             "io.dotkv.storage.identity..",
                             "io.dotkv.storage.api.provider..",
                             "io.dotkv.discovery..",
+                            "io.dotkv.testkit..",
                             "io.dotkv.engine.."))
             .toArray(String[]::new);
 
@@ -124,8 +125,8 @@ class ArchitectureTest {
                     "launcher",
                     "kernel proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
 
-    /** One has only generated classes, the other only tests. */
-    private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "system-tests");
+    /** They have only generated classes, a resource, or tests. */
+    private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "node/logging", "system-tests");
 
     private static String[] packages(String names) {
         return Stream.of(names.strip().split(" ", -1))
@@ -152,8 +153,20 @@ class ArchitectureTest {
         assertThat(sources.isEmpty()).as("has no main sources").isEqualTo(WITHOUT_MAIN_SOURCES.contains(module));
         assertThat(sources)
                 .as("sources in a package without a rule")
-                .filteredOn(source -> !isIn(source, String.join(" ", BELOW.keySet())))
+                .filteredOn(source -> !isIn(source, "testkit " + String.join(" ", BELOW.keySet())))
                 .isEmpty();
+    }
+
+    /** It is built after this module, so only its sources are here. */
+    @Test
+    void theTestKitKnowsOnlyTheClientAndTheEmbeddedNode() {
+        assertThat(SOURCES)
+                .filteredOn(source -> isIn(source, "testkit"))
+                .flatMap(source -> Repository.all(
+                        Pattern.compile("import (?:static )?io\\.dotkv\\.(.*);"), Repository.text(source)))
+                .isNotEmpty()
+                .allMatch(type ->
+                        type.toString().matches("client\\.(?!internal).*|net\\..*|launcher\\.node\\.EmbeddedNode"));
     }
 
     static Set<String> ruled() {

@@ -127,7 +127,7 @@ class DiscoveryServicesTest {
         Process consul = start("""
                 exec consul agent -dev -node test -bind 127.0.0.1 -client 127.0.0.1 -hcl "disable_update_check = true
                   dns_config { enable_truncate = true }
-                  ports { dns = $0, http = $1, serf_lan = $2, server = %d, serf_wan = -1, grpc = -1, grpc_tls = -1 }"
+                  ports { dns = $0, http = $1, serf_lan = $2, server = %d, serf_wan = -1, grpc = -1 }"
                 """.formatted(server));
         String register = """
                 add() { curl -fsS --noproxy '*' -X PUT "http://127.0.0.1:$http/v1/agent/service/register" \

@@ -54,7 +54,10 @@ class DiscoveredSeedsTest {
         list("a", "b");
         cluster.run(5);
         list("c", "d");
-        start(4, false, "c", "d");
+        cluster.network().divide(Set.copyOf(start(4, false, "c", "d")));
+        cluster.run(5);
+        list();
+        cluster.network().heal();
         cluster.run(5);
         assertThat(cluster.clusterIds()).isEmpty();
 

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.grpc.ClusterGrpcService;
 import io.dotkv.cluster.grpc.GrpcClusterTransport;
 import io.dotkv.cluster.grpc.RemoteCluster;
@@ -25,7 +26,10 @@ import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.CallObservers;
 import io.dotkv.server.LayerService;
 import io.dotkv.server.connection.FileLimits;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.StorageGrpcService;
@@ -47,6 +51,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +151,21 @@ final class Layers {
                 Objects.requireNonNull(cluster),
                 Objects.requireNonNull(storage),
                 Objects.requireNonNull(replication).admin());
+    }
+
+    /** Of a process with all layers: see {@link Node#isReadyWith}. */
+    CompletionStage<Boolean> isReadyWith(Set<String> members) {
+        return Objects.requireNonNull(storage)
+                .call(new Requests.Describe())
+                .thenCombine(
+                        Objects.requireNonNull(cluster).view(),
+                        (outcome, view) -> outcome instanceof Outcome.Done(StorageDescription described)
+                                && described.boot() > 0
+                                && described.partitionsNotVoting() == 0
+                                && members.stream()
+                                        .allMatch(name -> view.member(new NodeId(name))
+                                                .filter(member -> member.health() == Health.ALIVE)
+                                                .isPresent()));
     }
 
     /** The services to offer. */

@@ -75,9 +75,10 @@ final class LiveOptions {
     private int tracesPerSecond = 100;
 
     /** The settings that the options make, or a usage error. */
-    InitialSettings settings() {
+    InitialSettings settings(boolean ownsLog) {
         refuse(slowMillis < 0, "--slow-request-ms takes 0 or more");
-        LogLevels levels = logLevel == null ? LogLevels.configured() : parsed("--log-level", logLevel, LogLevels::new);
+        refuse(!ownsLog && logLevel != null, "--log-level is not for an embedded node; set the logger io.dotkv");
+        LogLevels levels = ownsLog ? levels() : null;
         String share = Objects.requireNonNullElse(ratio, otlp == null ? "0" : "0.001");
         return new InitialSettings(
                 count("--max-requests", maxRequests, 1),
@@ -87,6 +88,10 @@ final class LiveOptions {
                         Optional.ofNullable(otlp).map(LiveOptions::collector),
                         parsed("--trace-ratio", share, Traces::parseRatio),
                         count("--traces-per-second", tracesPerSecond, 0)));
+    }
+
+    private LogLevels levels() {
+        return logLevel == null ? LogLevels.configured() : parsed("--log-level", logLevel, LogLevels::new);
     }
 
     private static URI collector(String text) {

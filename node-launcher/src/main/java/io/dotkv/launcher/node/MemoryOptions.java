@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 /** The options for the memory of a node. */
 public final class MemoryOptions {
     private static final int MIB = 1 << 20;
+    private static final long EMBEDDED_BYTES = 1024L * MIB;
 
     @Option(
             names = "--memory-mib",
@@ -33,13 +34,18 @@ public final class MemoryOptions {
             description = "Part of it for write buffers (memtables), in MiB. Default: a twelfth, at most 256.")
     private @Nullable Integer memtableMib;
 
-    /** The plan that the options make, or a usage error when the parts do not fit. */
-    public MemoryPlan plan(int maxValueBytes, boolean isDataInMemory) {
+    /**
+     * The plan that the options make, or a usage error when the parts do not fit. An embedded node plans with the heap
+     * that the start script would give it.
+     */
+    public MemoryPlan plan(int maxValueBytes, boolean isDataInMemory, boolean isEmbedded) {
         MemoryPlan.Wishes wishes = new MemoryPlan.Wishes(
-                bytes("--memory-mib", memoryMib),
+                bytes("--memory-mib", memoryMib).or(() -> isEmbedded ? Optional.of(EMBEDDED_BYTES) : Optional.empty()),
                 bytes("--block-cache-mib", blockCacheMib),
                 bytes("--memtable-mib", memtableMib));
-        long heap = Runtime.getRuntime().maxMemory();
+        long heap = isEmbedded
+                ? wishes.limit().orElseThrow() * 3 / 8
+                : Runtime.getRuntime().maxMemory();
         try {
             return isDataInMemory
                     ? MemoryPlan.ofDataInMemory(

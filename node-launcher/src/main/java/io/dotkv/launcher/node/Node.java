@@ -5,6 +5,7 @@ import io.dotkv.cli.api.process.ParentWatch;
 import io.dotkv.cli.api.process.Signal;
 import io.dotkv.cli.api.process.Signals;
 import io.dotkv.launcher.kubernetes.PodSupervisor;
+import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.local.LocalReplication;
@@ -20,12 +21,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +51,6 @@ final class Node {
     private static final long STREAMS_MILLIS = 200;
 
     private final NodeSettings settings;
-    private final LogQueue log;
     private final NodeMetrics metrics;
     private final Ports ports;
     private final Layers layers;
@@ -56,24 +59,37 @@ final class Node {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
     private volatile boolean failed;
+    private volatile Optional<Throwable> failure = Optional.empty();
     private volatile boolean isStopped;
     private volatile Optional<PodSupervisor> pod = Optional.empty();
     private boolean serving;
 
     Node(NodeSettings settings, LogQueue log) throws IOException {
+        this(settings, Optional.of(log), UnaryOperator.identity());
+    }
+
+    /**
+     * @param log empty if the log of the process is another program's
+     * @param route gives the address to connect to, for that of another process
+     */
+    Node(NodeSettings settings, Optional<LogQueue> log, UnaryOperator<HostPort> route) throws IOException {
         this.settings = settings;
-        this.log = log;
         NodeSecurity security = NodeSecurity.open(
                 settings.security(), settings.data(), settings.memory().userBytes());
         this.ports = new Ports(
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2), settings.wireCompression(), security);
+                Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+                settings.wireCompression(),
+                security,
+                route);
         this.metrics = new NodeMetrics(
                 settings.metrics(),
                 settings.name().name(),
                 ports.loops(),
                 security.certificates().map(own -> own::http));
         metrics.observe(security);
-        metrics.observe(log);
+        if (log.isPresent()) {
+            metrics.observe(log.get());
+        }
         this.layers = new Layers(settings, ports, metrics, this::fail);
         try {
             layers.build();
@@ -113,7 +129,7 @@ final class Node {
             return FAILED;
         }
         CompletableFuture<Optional<Node>> built = new CompletableFuture<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> endOfProcess(settings, built), "dotkv-stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> endOfProcess(settings, built, log), "dotkv-stop"));
         Node node;
         try {
             DataFolder.prepare(settings);
@@ -131,6 +147,7 @@ final class Node {
         try {
             isStarted = node.start();
             if (isStarted) {
+                node.ports.scheduler().schedule(node::giveBackMemory, GIVE_BACK_NANOS);
                 node.ended.await();
             }
         } finally {
@@ -187,15 +204,15 @@ final class Node {
     }
 
     /** The opening of a durable engine can be cut short. One in memory has to save what it has loaded. */
-    private static void endOfProcess(NodeSettings settings, CompletableFuture<Optional<Node>> built) {
+    private static void endOfProcess(NodeSettings settings, CompletableFuture<Optional<Node>> built, LogQueue log) {
         Optional<Node> node = settings.storage().engine().isDurable() ? built.getNow(Optional.empty()) : built.join();
-        node.ifPresent(Node::stopAndHalt);
+        node.ifPresent(running -> running.stopAndHalt(log));
     }
 
     /**
      * The exit code of a process that a signal ends is the signal's; one that stopped as it was told to ends with 0.
      */
-    private void stopAndHalt() {
+    private void stopAndHalt(LogQueue log) {
         pod.ifPresent(PodSupervisor::awaitStop);
         stop();
         log.stop();
@@ -230,13 +247,22 @@ final class Node {
         layers.start();
         pod.ifPresent(layers::startSupervisor);
         ports.scheduler().execute(this::watchHealth);
-        ports.scheduler().schedule(this::giveBackMemory, GIVE_BACK_NANOS);
         return true;
     }
 
     /** The port on which it listens, once it has started. */
     int port() {
         return server.port();
+    }
+
+    /** Whether it serves and coordinates writes, all its replicas vote, and it knows that these members are alive. */
+    CompletionStage<Boolean> isReadyWith(Set<String> members) {
+        return isServing(layers.replication()) ? layers.isReadyWith(members) : CompletableFuture.completedStage(false);
+    }
+
+    /** The fatal error, if there was one. */
+    Optional<Throwable> failure() {
+        return failure;
     }
 
     private void giveBackMemory() {
@@ -272,6 +298,7 @@ final class Node {
             LOG.info("node {} has left the cluster", settings.name());
         } else {
             LOG.error("node {} stops after a fatal error: {}", settings.name(), cause.getMessage());
+            failure = Optional.of(cause);
             failed = true;
         }
         ended.countDown();

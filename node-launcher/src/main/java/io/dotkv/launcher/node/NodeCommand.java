@@ -227,6 +227,11 @@ public final class NodeCommand implements Callable<Integer> {
 
     /** The settings that the options make, or a usage error. */
     NodeSettings settings() {
+        return settings(false);
+    }
+
+    /** @param isEmbedded whether the log and the heap are those of another program */
+    NodeSettings settings(boolean isEmbedded) {
         Set<Service> running = layers.running();
         boolean member = running.contains(Service.CLUSTER);
         NodeSettings.Joining joining = seeds.settings(member);
@@ -264,11 +269,11 @@ public final class NodeCommand implements Callable<Integer> {
                         Duration.ofMillis(defaultDeadlineMillis),
                         Duration.ofMillis(maxDeadlineMillis),
                         sloppy),
-                live.settings(),
+                live.settings(!isEmbedded),
                 wireCompression,
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
                 metrics.settings(running.contains(Service.REPLICATION)),
-                memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable()),
+                memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable(), isEmbedded),
                 security.settings(nodeName().name(), listen),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
         kubernetes.check(settings);

@@ -5,6 +5,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
+import io.dotkv.net.HostPort;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.PeerChannels;
@@ -17,6 +18,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +40,10 @@ final class Ports implements AutoCloseable {
     private final NodeSecurity security;
     private final PeerChannels channels;
 
-    Ports(int eventLoops, WireCompression compression, NodeSecurity security) {
+    Ports(int eventLoops, WireCompression compression, NodeSecurity security, UnaryOperator<HostPort> route) {
         this.security = security;
         loops = new EventLoops(eventLoops);
-        channels = new PeerChannels(loops, compression, security);
+        channels = new PeerChannels(loops, compression, security, route);
     }
 
     private static ThreadScheduler newScheduler(String name) {

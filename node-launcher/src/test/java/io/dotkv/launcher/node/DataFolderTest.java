@@ -73,7 +73,8 @@ class DataFolderTest {
                     NodeSecurity.open(
                             settings.security(),
                             settings.data(),
-                            settings.memory().userBytes()));
+                            settings.memory().userBytes()),
+                    UnaryOperator.identity());
             layers = new Layers(
                     settings,
                     ports,

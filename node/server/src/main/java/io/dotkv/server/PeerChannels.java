@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The channels to other processes. Each is created when it is first used, and is addressed to a node. The layers of one
@@ -48,10 +49,17 @@ public final class PeerChannels implements AutoCloseable {
     private final Class<? extends Channel> channelType;
     private final WireCompression compression;
     private final Guard guard;
+    private final UnaryOperator<HostPort> route;
 
     private record Target(NodeIdentity meant, String address, Identification identification) {}
 
     public PeerChannels(EventLoops loops, WireCompression compression, Guard guard) {
+        this(loops, compression, guard, UnaryOperator.identity());
+    }
+
+    /** @param route gives the address to connect to, for that of another process */
+    public PeerChannels(EventLoops loops, WireCompression compression, Guard guard, UnaryOperator<HostPort> route) {
+        this.route = route;
         this.guard = guard;
         this.compression = compression;
         this.loops = loops.workers();
@@ -110,7 +118,7 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     private ManagedChannel open(String address) {
-        HostPort endpoint = HostPort.parse(address.strip()).reachable();
+        HostPort endpoint = route.apply(HostPort.parse(address.strip()).reachable());
         // Not forTarget: brackets of an IPv6 address are no part of a target's path.
         return guard.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .eventLoopGroup(loops)

@@ -3,6 +3,7 @@ package io.dotkv.telemetry.live;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a process logs, traces and admits requests at its start. Most of it can be changed as {@link LiveSettings}.
@@ -14,8 +15,12 @@ public record InitialSettings(int maxRequests, int maxScans, Logs logs, Traces t
     /** The upper bound of all counts. */
     public static final int MAX_COUNT = 100_000;
 
-    /** What is logged, and how. */
-    public record Logs(LogFormat format, LogLevels levels, int slowMillis, int slowPerSecond) {}
+    /**
+     * What is logged, and how.
+     *
+     * @param levels none if the log belongs to another program
+     */
+    public record Logs(LogFormat format, @Nullable LogLevels levels, int slowMillis, int slowPerSecond) {}
 
     /** What is traced, and where spans are sent. */
     public record Traces(Optional<URI> otlp, BigDecimal ratio, int perSecond) {

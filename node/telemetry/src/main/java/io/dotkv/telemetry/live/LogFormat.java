@@ -27,17 +27,24 @@ public enum LogFormat {
 
     /** Uses this format for the appender {@code stderr}. A Logback configuration without one is left alone. */
     public void install(String node) {
-        if (LogLevels.context().getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")
-                instanceof OutputStreamAppender<ILoggingEvent> appender) {
-            LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
-            encoder.setCharset(StandardCharsets.UTF_8);
-            encoder.setLayout(new LayoutBase<>() {
-                @Override
-                public String doLayout(ILoggingEvent event) {
-                    return line(node, event);
-                }
-            });
-            appender.setEncoder(encoder);
+        Installation.install(this, node);
+    }
+
+    /** A class of its own, so that the option can be read where there is no Logback. */
+    private static final class Installation {
+        static void install(LogFormat format, String node) {
+            if (LogLevels.context().getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")
+                    instanceof OutputStreamAppender<ILoggingEvent> appender) {
+                LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+                encoder.setCharset(StandardCharsets.UTF_8);
+                encoder.setLayout(new LayoutBase<>() {
+                    @Override
+                    public String doLayout(ILoggingEvent event) {
+                        return format.line(node, event);
+                    }
+                });
+                appender.setEncoder(encoder);
+            }
         }
     }
 

@@ -33,7 +33,10 @@ public final class Diagnostics implements AutoCloseable {
             Function<String, Optional<Channel>> storages,
             Supplier<String> clusterId) {
         RecentSpans recent = new RecentSpans(node);
-        live.add("log-level", "Levels of the log.", settings.logs().levels(), LogLevels::new, LogLevels::apply);
+        LogLevels levels = settings.logs().levels();
+        if (levels != null) {
+            live.add("log-level", "Levels of the log.", levels, LogLevels::new, LogLevels::apply);
+        }
         Optional<SpanExporter> export = OtelVariables.ofProcess()
                 .target(OtelVariables.Signal.TRACES, settings.traces().otlp())
                 .map(receiver -> new OtlpSpanExporter(receiver, clusterId));

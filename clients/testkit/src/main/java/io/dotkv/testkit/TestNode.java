@@ -1,0 +1,165 @@
+package io.dotkv.testkit;
+
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.launcher.node.EmbeddedNode;
+import io.dotkv.net.HostPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One node of a {@link TestCluster}. Any thread. */
+public final class TestNode {
+    /*
+     * The node listens on any port, behind relays that keep theirs for the life of the cluster: one for clients, and
+     * one for each peer. So no other program can take its address while it is down, and a cut can tell peers from
+     * clients.
+     */
+    private final TestCluster cluster;
+    private final String name;
+    private final TcpRelay forClients;
+    private final Map<TestNode, TcpRelay> toPeers = new LinkedHashMap<>();
+    private volatile @Nullable EmbeddedNode running;
+    private volatile int port;
+    private volatile boolean isCutOff;
+
+    TestNode(TestCluster cluster, String name) throws IOException {
+        this.cluster = cluster;
+        this.name = name;
+        this.forClients = new TcpRelay(() -> port);
+    }
+
+    /** {@code n1}, {@code n2} and so on. */
+    public String name() {
+        return name;
+    }
+
+    /** Where clients reach it, also after a restart. {@code db.at(node.endpoint())} calls this node only. */
+    public Endpoint endpoint() {
+        return new Endpoint(TcpRelay.HOST, forClients.port());
+    }
+
+    public boolean isRunning() {
+        return running != null;
+    }
+
+    /** Stops it in order, if it runs. It keeps its data. */
+    public void stop() {
+        synchronized (cluster) {
+            EmbeddedNode node = running;
+            running = null;
+            if (node != null) {
+                try {
+                    node.close();
+                } finally {
+                    port = 0;
+                }
+            }
+        }
+    }
+
+    /** Starts it, if it is stopped. If a majority of the nodes is then connected, this waits until these serve. */
+    public void start() {
+        synchronized (cluster) {
+            launch();
+            cluster.awaitReady();
+        }
+    }
+
+    /** {@link #stop}, then {@link #start}. */
+    public void restart() {
+        stop();
+        start();
+    }
+
+    /**
+     * Closes its connections to and from the other nodes, and each new one. Clients still reach it. The others declare
+     * it dead after some seconds.
+     */
+    public void cutOff() {
+        synchronized (cluster) {
+            isCutOff = true;
+            toPeers.values().forEach(TcpRelay::disconnect);
+            toPeers.keySet().forEach(peer -> peer.disconnectFrom(this));
+        }
+    }
+
+    private void disconnectFrom(TestNode peer) {
+        toPeers.forEach((node, relay) -> {
+            if (node.equals(peer)) {
+                relay.disconnect();
+            }
+        });
+    }
+
+    /** Ends {@link #cutOff}. If a majority of the nodes is then connected, this waits until these serve. */
+    public void heal() {
+        synchronized (cluster) {
+            isCutOff = false;
+            cluster.awaitReady();
+        }
+    }
+
+    /** Before any node starts. */
+    void connectTo(TestNode peer) throws IOException {
+        toPeers.put(peer, new TcpRelay(() -> isCutOff || peer.isCutOff ? 0 : peer.port));
+    }
+
+    /** Returns when it listens. */
+    void launch() {
+        if (running != null) {
+            return;
+        }
+        List<String> options = cluster.optionsOf(this);
+        try {
+            EmbeddedNode node = EmbeddedNode.start(options, this::route);
+            running = node;
+            port = node.port();
+        } catch (IOException e) {
+            throw new UncheckedIOException("node " + name + " cannot start: " + e.getMessage(), e);
+        }
+    }
+
+    private HostPort route(HostPort address) {
+        return toPeers.entrySet().stream()
+                .filter(peer -> peer.getKey().forClients.port() == address.port())
+                .map(peer -> new HostPort(TcpRelay.HOST, peer.getValue().port()))
+                .findFirst()
+                .orElse(address);
+    }
+
+    boolean isConnected() {
+        return isRunning() && !isCutOff;
+    }
+
+    boolean isReadyWith(Set<String> members) throws InterruptedException {
+        EmbeddedNode node = running;
+        if (node == null) {
+            return false;
+        }
+        node.failure().ifPresent(cause -> {
+            throw new IllegalStateException("node " + name + " has failed: " + cause.getMessage(), cause);
+        });
+        try {
+            return node.isReadyWith(members).toCompletableFuture().get(1, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException starting) {
+            return false;
+        }
+    }
+
+    void closeRelays() {
+        forClients.close();
+        toPeers.values().forEach(TcpRelay::close);
+    }
+
+    @Override
+    public String toString() {
+        return name + " at " + endpoint();
+    }
+}

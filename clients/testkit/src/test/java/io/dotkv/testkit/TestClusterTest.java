@@ -1,0 +1,77 @@
+package io.dotkv.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Retry;
+import io.dotkv.kernel.testkit.Until;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class TestClusterTest {
+    @Test
+    void aNodeThatIsCutOffAnswersClientsAndLearnsNothingUntilItIsHealed() {
+        try (TestCluster cluster =
+                TestCluster.builder().nodes(3).options("--partitions=2").start()) {
+            TestNode node = cluster.node(1);
+            DotKv there = cluster.client().at(node.endpoint());
+
+            node.cutOff();
+            cluster.client().at(cluster.node(2).endpoint()).keys().put("key", "value");
+
+            assertThat(there.keys().withConsistency(Consistency.ONE).get("key").values())
+                    .isEmpty();
+            assertThatThrownBy(
+                            () -> there.withRetry(Retry.EACH_NODE_ONCE).keys().get("key"))
+                    .isInstanceOf(DotKvException.class);
+
+            node.heal();
+            cluster.node(2).stop();
+
+            assertThat(there.keys().get("key").values()).containsExactly("value");
+        }
+    }
+
+    @Test
+    void aNodeKeepsItsDataAndItsAddressThroughARestartAndLeavesNothingBehind() {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        TestCluster cluster = TestCluster.start();
+        try (cluster) {
+            cluster.client().keys().put("key", "value");
+            cluster.client().close();
+
+            cluster.node(1).restart();
+
+            assertThat(cluster.client().keys().get("key").values()).containsExactly("value");
+        }
+        assertThat(cluster.folder()).doesNotExist();
+        assertThatIllegalStateException().isThrownBy(cluster.node(1)::start);
+        Until.isTrue("the threads end", () -> ownThreadsBesides(before).isEmpty());
+    }
+
+    /** The JDK and gRPC keep some threads for the whole process. */
+    private static List<Thread> ownThreadsBesides(Set<Thread> before) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread))
+                .filter(thread -> thread.getName().matches("(?i)dotkv.*|.*EventLoop.*"))
+                .toList();
+    }
+
+    @Test
+    void wrongSettingsAreRefusedWithTheirCause() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TestCluster.builder().options("--replicas=0").start())
+                .withMessageContaining("--replicas takes 1 to 9");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TestCluster.start(0))
+                .withMessageContaining("1 to 9 nodes");
+    }
+}
