@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,11 +19,14 @@ final class TcpRelay implements Closeable {
 
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral(HOST);
 
+    /** Nodes connect again at once, so a refusal without a pause would keep a core busy. */
+    private static final Duration REFUSAL = Duration.ofMillis(50);
+
     private final IntSupplier target;
     private final ServerSocket server = new ServerSocket(0, 0, LOOPBACK);
     private final Set<Socket> sockets = new HashSet<>();
 
-    /** @param target the port for a new connection; 0 to close it at once */
+    /** @param target the port for a new connection; 0 to refuse it */
     TcpRelay(IntSupplier target) throws IOException {
         this.target = target;
         inBackground(this::acceptAll);
@@ -55,8 +59,10 @@ final class TcpRelay implements Closeable {
                 callee.connect(new InetSocketAddress(LOOPBACK, port));
                 inBackground(() -> copy(callee, caller));
                 copy(caller, callee);
+            } else {
+                Thread.sleep(REFUSAL);
             }
-        } catch (IOException stopped) {
+        } catch (IOException | InterruptedException stopped) {
             // The caller sees its connection close.
         } finally {
             close(List.of(caller, callee));

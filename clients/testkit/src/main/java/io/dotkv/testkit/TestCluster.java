@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,9 +107,12 @@ public final class TestCluster implements AutoCloseable {
                 }
             }
         }
+        // In a cold JVM, both are mostly the loading of classes.
+        CompletableFuture<DotKv> connecting = CompletableFuture.supplyAsync(
+                () -> DotKv.connect(endpoints()), Thread.ofPlatform().daemon().name("dotkv-connect")::start);
+        resources.register(() -> connecting.join().close());
         nodes.forEach(TestNode::launch);
-        client = DotKv.connect(endpoints());
-        resources.register(client::close);
+        client = connecting.join();
         awaitReady();
     }
 
