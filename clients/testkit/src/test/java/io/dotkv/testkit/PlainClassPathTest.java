@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program of a user: a JVM without flags, and without the libraries that are optional. */
 @Tag("integration")
+@Tag("soak")
 class PlainClassPathTest {
     static final class Program {
         static void main() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class TestClusterTest {
     @Test
+    @Tag("soak")
     void aNodeThatIsCutOffAnswersClientsAndLearnsNothingUntilItIsHealed() {
         try (TestCluster cluster =
                 TestCluster.builder().nodes(3).options("--partitions=2").start()) {
