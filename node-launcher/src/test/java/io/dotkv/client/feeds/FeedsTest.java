@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.RefusedException;
-import io.dotkv.client.strict.StrictEntry;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.launcher.node.SharedNode;
 import java.time.Duration;
 import java.time.Instant;

@@ -14,6 +14,7 @@ import io.dotkv.client.DotKv;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.client.internal.StrictRows;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.storage.api.strict.KeySpace;

@@ -1,7 +1,7 @@
 package io.dotkv.client.feeds;
 
 import io.dotkv.client.data.Content;
-import io.dotkv.client.strict.StrictEntry;
+import io.dotkv.client.data.StrictEntry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

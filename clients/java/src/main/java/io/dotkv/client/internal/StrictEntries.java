@@ -1,7 +1,7 @@
 package io.dotkv.client.internal;
 
 import io.dotkv.client.data.Codec;
-import io.dotkv.client.strict.StrictEntry;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.proto.strict.v1.Entry;
 import java.util.List;
 import java.util.Optional;

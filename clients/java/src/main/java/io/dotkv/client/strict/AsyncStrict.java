@@ -3,6 +3,7 @@ package io.dotkv.client.strict;
 import com.google.protobuf.Message;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Page;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.client.internal.Call;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.Pages;

@@ -2,6 +2,7 @@ package io.dotkv.client.strict;
 
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.NotAppliedException;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.Stages;
 import java.util.Objects;

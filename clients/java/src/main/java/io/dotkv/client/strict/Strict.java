@@ -2,6 +2,7 @@ package io.dotkv.client.strict;
 
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Page;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.client.internal.Blocking;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.Pages;

@@ -1,5 +1,6 @@
 package io.dotkv.client.strict;
 
+import io.dotkv.client.data.StrictEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.dotkv.cli.format;
 
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.strict.StrictEntry;
+import io.dotkv.client.data.StrictEntry;
 import java.util.Optional;
 
 /** Strict keys in the JSON of the API. */

@@ -12,7 +12,7 @@ import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
-import io.dotkv.client.strict.StrictEntry;
+import io.dotkv.client.data.StrictEntry;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -3,7 +3,7 @@ package io.dotkv.cli.transfer;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
-import io.dotkv.client.strict.StrictEntry;
+import io.dotkv.client.data.StrictEntry;
 import io.dotkv.kernel.Key;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,4 +1,4 @@
-package io.dotkv.client.strict;
+package io.dotkv.client.data;
 
 import java.time.Duration;
 import java.util.Optional;
