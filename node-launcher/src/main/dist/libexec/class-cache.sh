@@ -1,6 +1,7 @@
-# The class cache lib/dotkv.aot holds the classes as they stand after a start. Java passes over it without a word unless
-# it is the Java that made the cache and the jars still have their modification times, which a copy does not keep. So
-# lib/dotkv.aot.txt records the Java, the one time of all jars, and their checksum. Read by bin/dotkv.
+# A class cache holds the classes as they stand after a start. Java loads all of them, so nodes have lib/dotkv.aot, and
+# the other commands the smaller lib/commands.aot. Java passes over a cache without a word unless it is the Java that
+# made it and the jars still have their modification times, which a copy does not keep. So lib/dotkv.aot.txt records the
+# Java, the one time of all jars, and their checksum. Read by bin/dotkv.
 
 time_of_jars() {
   date -u -r "$home/lib/dotkv.jar" +%Y%m%d%H%M.%S 2>/dev/null
@@ -38,32 +39,36 @@ check_class_cache() {
 }
 
 use_class_cache() {
-  local trouble=
-  [ -r "$home/lib/dotkv.aot" ] || return 0
+  local trouble='' cache=$home/lib/commands.aot
+  if [[ $command =~ ^(node|bench-floor-node|sim)$ ]] || ! [ -r "$cache" ]; then cache=$home/lib/dotkv.aot; fi
+  [ -r "$cache" ] || return 0
   check_class_cache
   if [ -z "$trouble" ]; then
-    dotkv_java=("$java" "-XX:AOTCache=$home/lib/dotkv.aot" "${dotkv_java[@]:1}")
+    dotkv_java=("$java" "-XX:AOTCache=$cache" "${dotkv_java[@]:1}")
   elif [ -t 2 ] || [ "$command" = version ]; then
     echo "dotkv: commands start slowly, because the class cache does not fit: $trouble. Run: $home/bin/dotkv --make-class-cache" >&2
   fi
 }
 
-# train: runs nodes in a temporary folder. The caller's variables would give them real seeds or certificates.
+# train: runs nodes in a temporary folder, and commands against them. The caller's variables would give them real seeds
+# or certificates.
 # The cache gets no machine code, which would be for this processor only, and no record of what was compiled:
 # a node would compile those methods as this short run did, without optimizing them.
 train() {
-  local folder
+  local folder training=("${dotkv_java[@]}" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions
+    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:-AOTRecordTraining -cp "$home/lib/dotkv.jar")
   folder=$(mktemp -d) || return
   unset "${!DOTKV_@}"
-  "${dotkv_java[@]}" "-XX:AOTCacheOutput=$cache" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
-    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:-AOTRecordTraining \
-    -cp "$home/lib/dotkv.jar" io.dotkv.launcher.ClassCacheTraining "$folder"
+  DOTKV_CONTEXT=none "${training[@]}" "-XX:AOTCacheOutput=$cache" -Dio.netty.transport.noNative=false \
+    io.dotkv.launcher.ClassCacheTraining nodes "$folder" \
+    "${training[@]}" "-XX:AOTCacheOutput=$home/lib/commands.aot" io.dotkv.launcher.ClassCacheTraining commands
   rm -rf "$folder"
 }
 
 make_class_cache() {
   local cache=$home/lib/dotkv.aot now said
-  rm -f "$cache" "$cache.txt" && now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" && said=$(train 2>&1)
+  rm -f "$cache" "$cache.txt" "$home/lib/commands.aot" &&
+    now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" && said=$(train 2>&1)
   if ! [ -s "$cache" ] || [ -e "$cache.txt" ]; then
     echo "dotkv: $cache could not be made. May this user write there? ${said:-}" >&2
     return 7

@@ -99,6 +99,8 @@ class StartScriptTest {
                 .content()
                 .contains("-XX:-AOTAdapterCaching", "-XX:-AOTRecordTraining");
         assertThat(options("copy/bin/dotkv version"))
+                .contains("-XX:AOTCache=" + folder.toRealPath().resolve("copy/lib/commands.aot"));
+        assertThat(options("copy/bin/dotkv node"))
                 .contains("-XX:AOTCache=" + folder.toRealPath().resolve("copy/lib/dotkv.aot"));
         for (String jar : List.of("dotkv.jar", "library.jar")) {
             FileTime made = Files.getLastModifiedTime(folder.resolve("dist/lib/" + jar));
