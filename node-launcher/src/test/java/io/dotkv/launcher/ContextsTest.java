@@ -85,8 +85,9 @@ class ContextsTest extends RealNodeTest {
     @Test
     void healthTakesAContextOnlyFromTheOption() {
         variables.put("DOTKV_CONTEXT", "secure");
-        expect(0, "health -e " + second);
-        assertThat(expect(0, "--context plain health").out()).startsWith(first);
+        // The relays pass no health checks on, so the message tells which was asked.
+        assertThat(expect(4, "health -e " + second).err()).contains(second + " does not serve");
+        assertThat(expect(4, "--context plain health").err()).contains(first + " does not serve");
     }
 
     @Test

@@ -164,9 +164,9 @@ final class CsvTable {
                 + ". Give --header or --no-header");
     }
 
-    /** Whether the first cell of a column is the only one with words. */
+    /** Whether the first cell of a column is the only one with words. Empty cells tell nothing. */
     private static boolean standsOut(List<CsvRow> table, int column) {
-        return table.size() > 1
+        return table.stream().skip(1).anyMatch(row -> !row.text(column).isEmpty())
                 && is(WORDS, table.getFirst(), column)
                 && table.stream().skip(1).noneMatch(row -> is(WORDS, row, column));
     }
