@@ -8,6 +8,7 @@ import io.dotkv.cli.CompletionCommand;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.shell.CommandLines;
 import io.dotkv.launcher.demo.DemoCommand;
 import io.dotkv.launcher.node.ClusterRecoverCommand;
 import io.dotkv.launcher.node.EnvironmentDefaults;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
         description = "A leaderless, replicated, partitioned key-value database.",
         versionProvider = Version.class,
         footer = "%nTry it:  dotkv demo  starts three nodes on this machine and says what to do with them.")
-public final class Dotkv implements Runnable {
+public final class Dotkv implements Runnable, CommandLines {
     private static final List<Class<?>> COMMANDS = ImmutableList.<Class<?>>builder()
             .add(NodeCommand.class)
             .addAll(Commands.OF_CLIENTS)
@@ -72,6 +73,11 @@ public final class Dotkv implements Runnable {
         } catch (Arguments.NotText | UsageException refused) {
             return commands(console).refuse(String.valueOf(refused.getMessage()), arguments);
         }
+    }
+
+    @Override
+    public CommandLine forArguments(Console console, List<String> arguments) {
+        return commandLine(console, neededFor(arguments));
     }
 
     /** To read the options of all commands takes longer than most commands run. */

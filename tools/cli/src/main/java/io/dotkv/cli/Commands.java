@@ -33,6 +33,7 @@ import io.dotkv.cli.security.RoleCommand;
 import io.dotkv.cli.security.SecurityCommand;
 import io.dotkv.cli.security.TokenCommand;
 import io.dotkv.cli.security.UserCommand;
+import io.dotkv.cli.shell.ShellCommand;
 import io.dotkv.cli.strict.LeaseCommand;
 import io.dotkv.cli.strict.LockCommand;
 import io.dotkv.cli.strict.NextCommand;
@@ -82,7 +83,8 @@ public final class Commands implements IFactory {
             BackupCommand.class,
             RestoreCommand.class,
             ScrubCommand.class,
-            ContextCommand.class);
+            ContextCommand.class,
+            ShellCommand.class);
 
     private final Console console;
     private final RowVerifier rows;

@@ -17,7 +17,9 @@ import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.internal.CallFailed;
 import io.dotkv.client.internal.RetryDecision;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.PrintWriter;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -148,6 +150,7 @@ final class Failures implements IExecutionExceptionHandler {
                         failure.reason(),
                         UNKNOWN,
                         String.valueOf(failure.getMessage()));
+            case InterruptedException _, InterruptedIOException _, ClosedByInterruptException _ -> ExitCode.INTERRUPTED;
             case OutputLost _ -> ExitCode.OUTPUT_LOST; // the console tells it at the end
             case BackupException failure ->
                 tell(command, ExitCode.REFUSED, "BACKUP", NOT_APPLIED, String.valueOf(failure.getMessage()));

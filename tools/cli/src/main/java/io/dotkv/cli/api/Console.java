@@ -56,6 +56,11 @@ public final class Console {
                 System.getenv());
     }
 
+    /** A console for one of several commands, with the same standard error and variables. */
+    public Console with(InputStream otherIn, CheckedOutput otherBytes, Screen otherScreen) {
+        return new Console(otherIn, otherBytes, errBytes, otherScreen, variables);
+    }
+
     /** A variable of the environment, unless it is empty. */
     public Optional<String> variable(String name) {
         return Optional.ofNullable(variables.get(name)).filter(value -> !value.isEmpty());

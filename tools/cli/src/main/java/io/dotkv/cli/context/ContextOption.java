@@ -56,11 +56,11 @@ public final class ContextOption {
                     + " Default: DOTKV_CONTEXT, or the current context.")
     private @Nullable String named;
 
-    private @Nullable Target ofShell;
+    private @Nullable CommandTarget ofShell;
     private Optional<String> applied = Optional.empty();
 
     /** Has the command go to this target, as if {@code --context} named it. */
-    public void setDefault(Target target) {
+    public void setDefault(CommandTarget target) {
         ofShell = target;
     }
 
@@ -102,7 +102,7 @@ public final class ContextOption {
     }
 
     /** The current context is not even read for a command with an endpoint, or for the check of a node's health. */
-    private Optional<Target> target(ParseResult command, Console console, ContextStore store) {
+    private Optional<CommandTarget> target(ParseResult command, Console console, ContextStore store) {
         if (named != null) {
             return named.equals(ContextStore.NONE) ? Optional.empty() : Optional.of(store.target(named));
         } else if (ofShell != null) {
@@ -116,7 +116,7 @@ public final class ContextOption {
         return staysAway ? Optional.empty() : store.selected().map(store::target);
     }
 
-    private void send(ParseResult command, Console console, Target target, CredentialOptions credentials) {
+    private void send(ParseResult command, Console console, CommandTarget target, CredentialOptions credentials) {
         Optional<EndpointOption> several = Mixins.find(command.commandSpec(), EndpointOption.class);
         OptionSpec option = command.commandSpec().findOption("--endpoint");
         if (!command.hasMatchedOption(option)) {

@@ -88,7 +88,7 @@ public final class ContextStore {
     }
 
     /** The endpoints and credentials of a context. */
-    public Target target(String name) {
+    public CommandTarget target(String name) {
         return read(name).target();
     }
 

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /** How to reach one cluster. It names the files of credentials by absolute paths, and holds no secret itself. */
 record NamedContext(String name, List<Endpoint> endpoints, Optional<Path> certs, Optional<Path> tokenFile) {
-    Target target() {
-        return new Target(
+    CommandTarget target() {
+        return new CommandTarget(
                 Optional.of(name),
                 endpoints,
                 CredentialOptions.of(certs.orElse(null), tokenFile.orElse(null)),

@@ -12,5 +12,5 @@ import java.util.Optional;
  * @param context the name of the context that it is from
  * @param client one that is open already, with these endpoints and credentials
  */
-public record Target(
+public record CommandTarget(
         Optional<String> context, List<Endpoint> endpoints, CredentialOptions credentials, Optional<DotKv> client) {}
