@@ -3,13 +3,11 @@
 The changes and the token are stored in one transaction, so the program can be killed at any time.
 """
 import argparse
-import itertools
 import sqlite3
 import sys
 import time
 
-import grpc
-from dotkv.feed.v1 import feed_pb2, feed_pb2_grpc
+import dotkv
 
 SCHEMA = """
 create table if not exists position (id integer primary key, token text);
@@ -17,33 +15,31 @@ create table if not exists keys (id integer primary key, key text unique, part i
 create virtual table if not exists texts using fts5(text);
 create trigger if not exists gone after delete on keys begin delete from texts where rowid = old.id; end;
 """
-CHANNEL = [("grpc.keepalive_time_ms", 10_000), ("grpc.max_receive_message_length", 64 << 20)]
-RETRIED = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.RESOURCE_EXHAUSTED, grpc.StatusCode.CANCELLED)
+# What is not text is not indexed.
+TEXT_ONLY = dotkv.Codec(str.encode, lambda data: data.decode() if data.decode(errors="ignore").encode() == data else "")
 
 
 def apply(db, change):
-    if change.kind == feed_pb2.RESYNC:
+    if change.kind is dotkv.ChangeKind.RESYNC:
         db.execute("delete from keys where part = ?", (change.partition,))
         return
     db.execute("delete from keys where key = ?", (change.key,))
-    text = " ".join(value.value for value in change.content.register.values)
+    text = " ".join(change.content.values)
     if change.key and text:
-        expires = max((expiry.expires_at.seconds for expiry in change.content.expiries), default=None)
+        expires = max((int(instant.timestamp()) for instant in change.content.expiries), default=None)
         row = db.execute("insert into keys values (null, ?, ?, ?)", (change.key, change.partition, expires))
         db.execute("insert into texts (rowid, text) values (?, ?)", (row.lastrowid, text))
 
 
-def follow(db, endpoint, once):
-    saved = db.execute("select token from position").fetchone()
-    start = {"token": saved[0]} if saved else {"from_beginning": True}
-    with grpc.insecure_channel(endpoint, CHANNEL) as channel:
-        request = feed_pb2.WatchRequest(until_caught_up=once, **start)
-        for response in feed_pb2_grpc.FeedServiceStub(channel).Watch(request):
-            for change in response.changes:
+def follow(db, feeds, once):
+    (token,) = db.execute("select max(token) from position").fetchone()
+    with feeds.watch(token=token, from_beginning=True, until_caught_up=once) as watch:
+        for batch in watch.batches():
+            for change in batch.changes:
                 apply(db, change)
-            if response.token:
+            if batch.token:
                 db.execute("delete from keys where expires < ?", (time.time(),))
-                db.execute("replace into position values (1, ?)", (response.token,))
+                db.execute("replace into position values (1, ?)", (batch.token,))
                 db.commit()
 
 
@@ -55,15 +51,11 @@ def main():
     options = parser.parse_args()
     db = sqlite3.connect(options.index)
     db.executescript(SCHEMA)
-    for endpoint in itertools.cycle(options.endpoints.split(",")):
-        try:
-            follow(db, endpoint, options.search is not None)
-            break
-        except grpc.RpcError as error:
-            db.rollback()
-            if error.code() not in RETRIED:
-                sys.exit(error.details())
-            time.sleep(0.5)
+    try:
+        with dotkv.DotKv(options.endpoints) as cluster:
+            follow(db, cluster.feeds(TEXT_ONLY, TEXT_ONLY), options.search is not None)
+    except dotkv.DotKvError as error:
+        sys.exit(str(error))
     query = "select key from keys join texts on texts.rowid = id where texts match ? order by key"
     for (key,) in db.execute(query, (options.search,)):
         print(key)

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /**
  * The runs from which Java learns the classes for its caches. {@code dotkv --make-class-cache} starts them.
  *
- * <p>With {@code nodes FOLDER PROGRAM…}, two nodes form a cluster on loopback, and the program runs with their endpoints
- * as its last argument. With {@code commands ENDPOINTS}, the most common commands run.
+ * <p>With {@code nodes FOLDER PROGRAM…}, two nodes form a cluster on loopback, and the program runs with their
+ * endpoints as its last argument. With {@code commands ENDPOINTS}, the most common commands run.
  */
 public final class ClassCacheTraining {
     private static final long FORMING_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -46,7 +46,10 @@ public final class ClassCacheTraining {
             // Where a node cannot run, the cache gets the classes that were needed until then.
             Thread.ofPlatform().start(() -> System.exit(run(node, data)));
         }
-        Process commands = new ProcessBuilder(Stream.concat(program.stream(), Stream.of(all)).toList()).inheritIO().start();
+        Process commands = new ProcessBuilder(
+                        Stream.concat(program.stream(), Stream.of(all)).toList())
+                .inheritIO()
+                .start();
         // A node that fails ends this process, and the folder of the caches must be left alone then.
         Runtime.getRuntime().addShutdownHook(new Thread(commands::destroyForcibly));
         commands.waitFor();

@@ -30,21 +30,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The node n1, which answers every rpc for operators with a value in each field that tells it from its neighbours. */
 final class CannedNode implements AutoCloseable {
-    
 
     private static final Set<String> NAMES = Set.of("node", "nodes", "answered_by", "previous");
-    
+
     private static final Instant FAR = Instant.parse("2200-01-02T03:04:05.006Z");
 
     /** The requests that were not empty, as text. */
     final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
-    
     private final Server server;
 
     CannedNode() throws IOException {
-        
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+
+        NettyServerBuilder builder =
+                NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
         for (ServiceDescriptor service : List.of(
                 ClusterServiceGrpc.getServiceDescriptor(),
                 StorageServiceGrpc.getServiceDescriptor(),
@@ -65,7 +64,10 @@ final class CannedNode implements AutoCloseable {
     private <Q, R> ServerMethodDefinition<Q, R> answering(MethodDescriptor<Q, R> method) {
         PrototypeMarshaller<R> answers = (PrototypeMarshaller<R>) method.getResponseMarshaller();
         return ServerMethodDefinition.create(method, ServerCalls.asyncServerStreamingCall((request, out) -> {
-            String text = TextFormat.printer().emittingSingleLine(true).printToString((Message) request).strip();
+            String text = TextFormat.printer()
+                    .emittingSingleLine(true)
+                    .printToString((Message) request)
+                    .strip();
             if (!text.isEmpty()) {
                 requests.add(method.getBareMethodName() + " " + text);
             }
@@ -81,7 +83,7 @@ final class CannedNode implements AutoCloseable {
         }
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             Object value = value(message, field);
-var _ = field.isRepeated() ? message.addRepeatedField(field, value) : message.setField(field, value);
+            var _ = field.isRepeated() ? message.addRepeatedField(field, value) : message.setField(field, value);
         }
         return message.build();
     }

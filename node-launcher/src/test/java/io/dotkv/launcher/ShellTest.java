@@ -30,7 +30,8 @@ class ShellTest extends RealNodeTest {
 
     @Test
     void commandsRunInOrderAndTheLastGivesTheExitCode() {
-        String script = "\ufeff# stock\r\nput 'a b' \"x\r\ny\" \\\r\n c 1\r\n\r\nget none\ndotkv get 'a b' -o raw\nget none\n\n";
+        String script =
+                "\ufeff# stock\r\nput 'a b' \"x\r\ny\" \\\r\n c 1\r\n\r\nget none\ndotkv get 'a b' -o raw\nget none\n\n";
         assertThat(shell(1, script, "").out()).endsWith("\nx\ny");
         assertThat(SharedNode.keys()).hasSize(2);
     }

@@ -43,7 +43,10 @@ class AdminTest {
 
     @BeforeEach
     void connect() {
-        db = DotKv.builder().endpoints(List.of(SharedNode.endpoint())).timeout(PATIENCE).build();
+        db = DotKv.builder()
+                .endpoints(List.of(SharedNode.endpoint()))
+                .timeout(PATIENCE)
+                .build();
     }
 
     @Test
@@ -51,7 +54,8 @@ class AdminTest {
         ClusterStatus status = db.admin().cluster().status();
         assertThat(status.serves()).isTrue();
         assertThat(status.nodes()).extracting(NodeReport::node).containsExactly("n1");
-        assertThat(status.availability().orElseThrow().singleCopies().partitions()).isEqualTo(16);
+        assertThat(status.availability().orElseThrow().singleCopies().partitions())
+                .isEqualTo(16);
         assertThat(status.moves().pending().orElseThrow().moves()).isEmpty();
     }
 
@@ -79,7 +83,9 @@ class AdminTest {
     @Test
     void aListenerMayBlockAndEndsItsWatch() {
         List<Long> versions = new CopyOnWriteArrayList<>();
-        db.admin().cluster().watch(cluster -> !versions.add(db.admin().cluster().layout().version()));
+        db.admin()
+                .cluster()
+                .watch(cluster -> !versions.add(db.admin().cluster().layout().version()));
         assertThat(versions).hasSize(1);
     }
 
@@ -94,10 +100,18 @@ class AdminTest {
     @Test
     void closingTheClientEndsAWatch() {
         CompletableFuture<ClusterInfo> first = new CompletableFuture<>();
-        CompletableFuture<Void> watch = db.admin().async().cluster().watch(cluster -> first.complete(cluster) || cluster.isFormed()).toCompletableFuture();
+        CompletableFuture<Void> watch = db.admin()
+                .async()
+                .cluster()
+                .watch(cluster -> first.complete(cluster) || cluster.isFormed())
+                .toCompletableFuture();
         assertThat(first).succeedsWithin(PATIENCE);
         db.close();
-        assertThat(watch).failsWithin(PATIENCE).withThrowableThat().havingCause().isInstanceOf(NotAppliedException.class);
+        assertThat(watch)
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(NotAppliedException.class);
     }
 
     @Test
@@ -105,9 +119,12 @@ class AdminTest {
         NodeAdmin node = db.admin().node(SharedNode.endpoint());
         Until.isTrue("it serves", () -> node.health() == NodeHealth.SERVING);
         assertThatThrownBy(() -> node.health("nothing"))
-                .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_FOUND));
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NOT_FOUND));
         NodeConfig before = node.config();
-        assertThatThrownBy(() -> node.configure(Map.of("trace-ratio", "0.5", "nothing", "1"))).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> node.configure(Map.of("trace-ratio", "0.5", "nothing", "1")))
+                .isInstanceOf(RefusedException.class);
         assertThat(node.config()).isEqualTo(before);
         assertThat(before.setting("trace-ratio")).isPresent();
     }
@@ -119,7 +136,8 @@ class AdminTest {
         traced.keys().put("k", "v");
         traced.keys().put("k", "w");
         NodeAdmin node = db.admin().node(SharedNode.endpoint());
-        assertThat(node.trace(ids.getFirst()).spans()).anyMatch(span -> span.name().endsWith("Put") && span.node().equals("n1"));
+        assertThat(node.trace(ids.getFirst()).spans())
+                .anyMatch(span -> span.name().endsWith("Put") && span.node().equals("n1"));
         assertThat(node.trace(ids.getLast()).spans()).isEmpty();
     }
 }

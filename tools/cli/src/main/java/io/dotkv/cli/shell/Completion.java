@@ -72,7 +72,9 @@ final class Completion implements Completer {
         if (position.option != null) {
             return values(position, position.option, word);
         } else if (word.startsWith("-") && !position.hasEndedOptions) {
-            return whole(command.options().stream().filter(option -> !option.hidden()).map(OptionSpec::longestName));
+            return whole(command.options().stream()
+                    .filter(option -> !option.hidden())
+                    .map(OptionSpec::longestName));
         } else if (!command.subcommands().isEmpty() || command.helpCommand()) {
             CommandSpec group = command.helpCommand() ? command.root() : command;
             return whole(Stream.concat(

@@ -36,7 +36,8 @@ final class Foreground {
         Thread thread = Thread.ofPlatform().name("command").daemon().start(() -> {
             int exitCode = ExitCode.INTERNAL;
             try {
-                exitCode = ScopedValue.where(Interruption.LISTENER, interruptions::add).call(command::getAsInt);
+                exitCode = ScopedValue.where(Interruption.LISTENER, interruptions::add)
+                        .call(command::getAsInt);
             } finally {
                 events.add(OptionalInt.of(exitCode));
             }

@@ -22,7 +22,11 @@ final class LineParser implements Parser {
         boolean isInWord = !before.isEmpty() && before.getLast().end() == offset;
         List<String> words = Stream.concat(before.stream().map(Word::text), isInWord ? Stream.empty() : Stream.of(""))
                 .toList();
-        return new UpToCursor(line, cursor, words, isInWord ? line.codePointCount(before.getLast().start(), offset) : 0);
+        return new UpToCursor(
+                line,
+                cursor,
+                words,
+                isInWord ? line.codePointCount(before.getLast().start(), offset) : 0);
     }
 
     /** @param words the last is the one to complete */

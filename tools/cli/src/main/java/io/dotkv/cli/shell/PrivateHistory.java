@@ -37,6 +37,7 @@ final class PrivateHistory extends DefaultHistory {
 
     @Override
     public boolean isPersistable(Entry entry) {
-        return entry.line().length() <= LONGEST_LINE && !SECRET.matcher(entry.line()).find();
+        return entry.line().length() <= LONGEST_LINE
+                && !SECRET.matcher(entry.line()).find();
     }
 }

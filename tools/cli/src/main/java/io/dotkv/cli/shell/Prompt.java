@@ -67,7 +67,9 @@ final class Prompt {
                 .terminal(terminal)
                 .parser(new LineParser())
                 .completer(new Completion(
-                        Suppliers.memoize(session::commands), new ContextStore(console), new ScannedKeys(session::client)))
+                        Suppliers.memoize(session::commands),
+                        new ContextStore(console),
+                        new ScannedKeys(session::client)))
                 .history(new PrivateHistory())
                 .variable(LineReader.HISTORY_FILE_SIZE, PrivateHistory.FILE_LINES)
                 .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P > ")
@@ -105,7 +107,8 @@ final class Prompt {
     private OptionalInt run(List<String> command) throws InterruptedException {
         Screen usual = console.screen();
         int columns = terminal.getSize().getColumns();
-        Screen screen = new Screen(true, usual.seesAnswers(), usual.seesMessages(), columns > 0 ? columns : usual.columns());
+        Screen screen =
+                new Screen(true, usual.seesAnswers(), usual.seesMessages(), columns > 0 ? columns : usual.columns());
         Foreground foreground = new Foreground(console);
         var _ = terminal.handle(Terminal.Signal.INT, _ -> foreground.interrupt());
         return foreground.run(() -> session.run(command, new Typed(terminal.input()), screen));

@@ -20,12 +20,14 @@ record ScannedKeys(Supplier<DotKv> client) implements Completion.KeySource {
         DotKv db = client.get().withTimeout(TIMEOUT);
         try {
             if (isStrict) {
-                Page<String> page = db.strict().keyPage(StrictScan.prefix(prefix).withPageSize(Completion.MOST));
+                Page<String> page =
+                        db.strict().keyPage(StrictScan.prefix(prefix).withPageSize(Completion.MOST));
                 return found(page.items(), page);
             }
-            Page<Bytes> page =
-                    db.keys(Codec.binary(), Codec.binary()).keyPage(Scan.prefix(prefix).withPageSize(Completion.MOST));
-            return found(page.items().stream().flatMap(key -> key.text().stream()).toList(), page);
+            Page<Bytes> page = db.keys(Codec.binary(), Codec.binary())
+                    .keyPage(Scan.prefix(prefix).withPageSize(Completion.MOST));
+            return found(
+                    page.items().stream().flatMap(key -> key.text().stream()).toList(), page);
         } catch (DotKvException unanswered) {
             // The command tells the reason, when it is run.
             return new Found(List.of(), true);
@@ -35,6 +37,7 @@ record ScannedKeys(Supplier<DotKv> client) implements Completion.KeySource {
     /** A page of strict keys counts groups, so it may have more keys. */
     private static Found found(List<String> keys, Page<?> page) {
         return new Found(
-                keys.stream().limit(Completion.MOST).toList(), page.nextToken().isEmpty() && keys.size() <= Completion.MOST);
+                keys.stream().limit(Completion.MOST).toList(),
+                page.nextToken().isEmpty() && keys.size() <= Completion.MOST);
     }
 }

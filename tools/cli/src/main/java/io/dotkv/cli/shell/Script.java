@@ -59,7 +59,8 @@ final class Script {
         Screen unasked = new Screen(false, screen.seesAnswers(), screen.seesMessages(), screen.columns());
         words.error().ifPresent(console::say);
         List<List<String>> commands = words.commands();
-        int code = words.error().isPresent() ? ExitCode.USAGE : session.run(commands.getFirst(), new NoInput(), unasked);
+        int code =
+                words.error().isPresent() ? ExitCode.USAGE : session.run(commands.getFirst(), new NoInput(), unasked);
         if (ShellSession.isFailure(code) && !session.isEnded()) {
             console.say("line " + number + " ended with " + code + "." + (keepsGoing ? "" : " The shell stops."));
         }

@@ -5,8 +5,8 @@ import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Mixins;
 import io.dotkv.cli.api.Screen;
-import io.dotkv.cli.context.ContextOption;
 import io.dotkv.cli.context.CommandTarget;
+import io.dotkv.cli.context.ContextOption;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -44,7 +44,8 @@ public final class ShellCommand extends ConsoleCommand {
                 Mixins.find(command.root(), ContextOption.class).flatMap(ContextOption::applied);
         CommandTarget target = new CommandTarget(context, endpoint.all(), endpoint.credentials(), Optional.empty());
         Screen screen = console.screen();
-        try (ShellSession session = new ShellSession(console, (CommandLines) command.root().userObject(), target)) {
+        try (ShellSession session =
+                new ShellSession(console, (CommandLines) command.root().userObject(), target)) {
             return screen.reads() && (screen.seesAnswers() || screen.seesMessages())
                     ? Prompt.run(console, session)
                     : new Script(console, session, keepsGoing).run();

@@ -8,10 +8,10 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Mixins;
 import io.dotkv.cli.api.Screen;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.context.CommandTarget;
 import io.dotkv.cli.context.ContextCommand.UseContextCommand;
 import io.dotkv.cli.context.ContextOption;
 import io.dotkv.cli.context.ContextStore;
-import io.dotkv.cli.context.CommandTarget;
 import io.dotkv.client.DotKv;
 import java.io.InputStream;
 import java.time.Duration;
@@ -108,7 +108,8 @@ final class ShellSession implements AutoCloseable {
 
     private int switchTo(String context) {
         try {
-            CommandTarget next = connected(context.equals(ContextStore.NONE) ? withoutContext() : new ContextStore(console).target(context));
+            CommandTarget next = connected(
+                    context.equals(ContextStore.NONE) ? withoutContext() : new ContextStore(console).target(context));
             client().close();
             target = next;
             return ExitCode.OK;
@@ -125,7 +126,8 @@ final class ShellSession implements AutoCloseable {
     }
 
     private static CommandTarget connected(CommandTarget target) {
-        DotKv client = Connection.open(Connection.to(target.endpoints(), TIMEOUT, target.credentials().get()));
+        DotKv client = Connection.open(
+                Connection.to(target.endpoints(), TIMEOUT, target.credentials().get()));
         return new CommandTarget(target.context(), target.endpoints(), target.credentials(), Optional.of(client));
     }
 

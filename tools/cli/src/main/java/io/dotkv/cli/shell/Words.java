@@ -87,7 +87,8 @@ final class Words {
             if (known >= 0) {
                 quoted.append('\\').append(ESCAPES.charAt(known));
             } else if (isHidden(point)) {
-                quoted.append(String.format(Locale.ROOT, Character.isBmpCodePoint(point) ? "\\u%04x" : "\\U%08x", point));
+                quoted.append(
+                        String.format(Locale.ROOT, Character.isBmpCodePoint(point) ? "\\u%04x" : "\\U%08x", point));
             } else {
                 quoted.appendCodePoint(point);
             }
@@ -163,8 +164,8 @@ final class Words {
             word.appendCodePoint(point);
             at = number.end();
         } else {
-            fail("within $'…', a backslash stands before one of " + ESCAPES + ", x00 to x7f, or uXXXX. For a key that is"
-                    + " not text, use --raw-key hex");
+            fail("within $'…', a backslash stands before one of " + ESCAPES
+                    + ", x00 to x7f, or uXXXX. For a key that is" + " not text, use --raw-key hex");
         }
     }
 

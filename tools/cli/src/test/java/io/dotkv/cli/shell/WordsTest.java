@@ -15,7 +15,19 @@ class WordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a b", "it's \"so\"", "#", "a;b|c", "$'", "\\", "\033[2J\n\r\0", "\u202e\u0085", "é😀", "\uDB40\uDC41"})
+    @ValueSource(
+            strings = {
+                "a b",
+                "it's \"so\"",
+                "#",
+                "a;b|c",
+                "$'",
+                "\\",
+                "\033[2J\n\r\0",
+                "\u202e\u0085",
+                "é😀",
+                "\uDB40\uDC41"
+            })
     void aQuotedWordIsReadBackAndHasNothingThatATerminalObeys(String word) {
         Words words = new Words(Words.quoted(word));
         assertThat(words.commands()).containsExactly(List.of(word));

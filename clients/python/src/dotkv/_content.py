@@ -1,0 +1,57 @@
+"""Everything under a key, as reads and feeds return it."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Generic
+
+from google.protobuf.message import Message
+
+from dotkv._codecs import Codec, V
+from dotkv._proto import replication as pb
+from dotkv._times import of_timestamp
+
+
+@dataclass(frozen=True)
+class Content(Generic[V]):
+    """The contents of a key or of a field of a map. Each type that was not written has its initial state."""
+
+    values: tuple[V, ...]
+    """The plain values of a key, or the multi-value register of a field; the newest first."""
+    counter: int
+    set: tuple[V, ...]
+    """In the order of their bytes."""
+    remove_wins_set: tuple[V, ...]
+    flag: bool
+    disable_wins_flag: bool
+    last_write: V | None
+    map: Mapping[str, "Content[V]"]
+    expiries: tuple[datetime, ...]
+    """When parts of the above expire, ascending. The fields of the map have their own."""
+
+
+_ON, _OFF = 1, 2
+
+
+def content_of(message: pb.Content, codec: Codec[V]) -> Content[V]:
+    return Content(
+        values=tuple(codec.decode(bytes_of(value, "value")) for value in message.register.values),
+        counter=message.counter.value,
+        set=elements_of(message.set, codec),
+        remove_wins_set=elements_of(message.remove_wins_set, codec),
+        flag=message.flag.state == _ON,
+        disable_wins_flag=message.disable_wins_flag.state != _OFF,
+        last_write=codec.decode(bytes_of(message.last_write, "value")) if message.HasField("last_write") else None,
+        map={name: content_of(field, codec) for name, field in sorted(message.map.fields.items())},
+        expiries=tuple(sorted(of_timestamp(expiry.expires_at) for expiry in message.expiries)),
+    )
+
+
+def elements_of(message: pb.SetValue, codec: Codec[V]) -> tuple[V, ...]:
+    return tuple(map(codec.decode, sorted([*map(str.encode, message.elements), *message.raw_elements])))
+
+
+def bytes_of(message: Message, field: str) -> bytes:
+    """A key or value, whichever of its two forms the node has chosen."""
+    data: bytes = getattr(message, f"raw_{field}") or getattr(message, field).encode()
+    return data

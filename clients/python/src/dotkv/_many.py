@@ -1,0 +1,42 @@
+"""One call for each of many keys."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Coroutine, Iterable
+from typing import Any, TypeVar
+
+from dotkv._errors import DotKvError
+
+T = TypeVar("T")
+U = TypeVar("U")
+
+Results = Coroutine[Any, Any, list[U | DotKvError]]
+
+_AT_ONCE = 128
+
+
+def each(items: Iterable[T], call: Callable[[T], Awaitable[U]]) -> Results[U]:
+    """Reads the items at once, and so in the thread of the caller: they may come from a blocking scan."""
+    if isinstance(items, str | bytes):
+        raise TypeError("expected several keys, not one")
+    return _each(list(items), call)
+
+
+async def _each(items: list[T], call: Callable[[T], Awaitable[U]]) -> list[U | DotKvError]:
+    """The timeout of each call begins when its turn has come."""
+    waiting = enumerate(items)
+    results: dict[int, U | DotKvError] = {}
+
+    async def work() -> None:
+        for number, item in waiting:
+            try:
+                results[number] = await call(item)
+            except DotKvError as error:
+                results[number] = error
+
+    workers = [asyncio.create_task(work()) for _ in items[:_AT_ONCE]]
+    try:
+        await asyncio.gather(*workers)
+    finally:
+        for worker in workers:
+            worker.cancel()
+    return [results[number] for number in range(len(items))]
