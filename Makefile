@@ -100,6 +100,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	@$(MAKE) -s times
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
+	.ci/python-check --long
 	.ci/reproducible-check
 	.ci/package-check || [ $$? = 77 ]
 	.ci/container-check --from-source || [ $$? = 77 ]

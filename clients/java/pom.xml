@@ -8,20 +8,17 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>client</artifactId>
-  <description>Calls to a cluster, with fail-over and retries</description>
+  <description>The Java client of DotKV</description>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>kernel</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
       <artifactId>proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>wire</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
@@ -47,10 +44,6 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
     <dependency>
@@ -67,6 +60,11 @@
       <groupId>io.dotkv</groupId>
       <artifactId>kernel</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>kernel</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

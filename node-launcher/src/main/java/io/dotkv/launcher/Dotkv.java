@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dotkv",
         description = "A leaderless, replicated, partitioned key-value database.",
-        versionProvider = Version.class,
+        versionProvider = ProgramVersion.class,
         footer = "%nTry it:  dotkv demo  starts three nodes on this machine and says what to do with them.")
 public final class Dotkv implements Runnable, CommandLines {
     private static final List<Class<?>> COMMANDS = ImmutableList.<Class<?>>builder()
@@ -124,7 +124,7 @@ public final class Dotkv implements Runnable, CommandLines {
             return;
         }
         spec.mixinStandardHelpOptions(true);
-        spec.versionProvider(new Version());
+        spec.versionProvider(new ProgramVersion());
         spec.usageMessage()
                 .width(columns)
                 .abbreviateSynopsis(true)
@@ -151,7 +151,7 @@ public final class Dotkv implements Runnable, CommandLines {
 
         @Override
         public void run() {
-            command.commandLine().getOut().println(Version.build());
+            command.commandLine().getOut().println(ProgramVersion.build());
         }
     }
 }

@@ -49,7 +49,7 @@ public final class ManPages {
     private String page() {
         String name = command.qualifiedName("-");
         lines.add(".TH \"%s\" 1 \"\" \"%s\" \"DotKV Manual\""
-                .formatted(escaped(name.toUpperCase(Locale.ROOT)), Version.release()));
+                .formatted(escaped(name.toUpperCase(Locale.ROOT)), ProgramVersion.release()));
         lines.add(".nh\n.ad l");
         section("NAME", Stream.of(escaped(name + " - " + summary(command))));
         section("SYNOPSIS", Stream.of(escaped(synopsis())));

@@ -111,7 +111,7 @@ class ArchitectureTest {
             entry("engine.rocksdb", "kernel storage engine.journal"),
             entry("engine.memory", "kernel storage engine.journal"),
             entry("engine.log", "kernel storage engine.journal engine.memory"),
-            entry("client", "kernel proto net wire tls"),
+            entry("client", "proto net"),
             entry("cli", "kernel proto net wire tls client"),
             entry("bench", "proto client cli"),
             entry("server", "kernel proto net wire tls"),

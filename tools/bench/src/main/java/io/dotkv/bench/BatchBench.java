@@ -68,7 +68,7 @@ final class BatchBench {
         for (long done = 0;
                 done < groups && System.nanoTime() - start < time.toNanos() && !isCutShort.getAsBoolean();
                 done++) {
-            List<Operation> group =
+            List<BenchOperation> group =
                     Stream.generate(operations::next).limit(size).toList();
             long sent = System.nanoTime();
             try {
@@ -89,13 +89,13 @@ final class BatchBench {
                 meter.reads(), meter.writes(), meter.errors(), nanos, OptionalDouble.empty(), OptionalDouble.empty());
     }
 
-    private static boolean send(Mode mode, Target target, List<Operation> group)
+    private static boolean send(Mode mode, Target target, List<BenchOperation> group)
             throws ExecutionException, InterruptedException {
         if (mode == Mode.BATCH) {
             return target.sendBatch(group).toCompletableFuture().get();
         }
         List<CompletableFuture<Boolean>> calls = new ArrayList<>();
-        for (Operation operation : group) {
+        for (BenchOperation operation : group) {
             calls.add(target.send(operation).toCompletableFuture());
             if (mode == Mode.SEQUENTIAL) {
                 var _ = calls.getLast().get();

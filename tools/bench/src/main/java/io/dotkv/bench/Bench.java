@@ -84,8 +84,8 @@ final class Bench implements AutoCloseable {
         return written.cardinality();
     }
 
-    private Map<String, Long> runAll(Stream<Operation> operations) throws InterruptedException {
-        Iterator<Operation> each = operations.iterator();
+    private Map<String, Long> runAll(Stream<BenchOperation> operations) throws InterruptedException {
+        Iterator<BenchOperation> each = operations.iterator();
         ClosedLoop loop = loop(() -> each.hasNext() ? each.next() : null);
         Meter meter = new Meter();
         loop.measure(meter, () -> {});
@@ -163,7 +163,7 @@ final class Bench implements AutoCloseable {
         return isCutShort;
     }
 
-    private synchronized ClosedLoop loop(Supplier<@Nullable Operation> operations) {
+    private synchronized ClosedLoop loop(Supplier<@Nullable BenchOperation> operations) {
         ClosedLoop loop = new ClosedLoop(targets, settings.inFlight(), operations);
         running = loop;
         if (isCutShort) {
@@ -187,7 +187,7 @@ final class Bench implements AutoCloseable {
     }
 
     /** Operations without end until the measurement begins, and so many from then on. */
-    private static final class Countdown implements Supplier<@Nullable Operation> {
+    private static final class Countdown implements Supplier<@Nullable BenchOperation> {
         private final Operations operations;
         private final AtomicLong left = new AtomicLong(Long.MAX_VALUE);
 
@@ -200,7 +200,7 @@ final class Bench implements AutoCloseable {
         }
 
         @Override
-        public @Nullable Operation get() {
+        public @Nullable BenchOperation get() {
             return left.getAndDecrement() > 0 ? operations.next() : null;
         }
     }

@@ -31,14 +31,14 @@ final class ClosedLoop {
 
     private final List<Target> targets;
     private final long[] restsUntilNanos;
-    private final Supplier<@Nullable Operation> operations;
+    private final Supplier<@Nullable BenchOperation> operations;
     private final CountDownLatch ended;
     private final CountDownLatch over = new CountDownLatch(1);
     private @Nullable Meter meter;
     private volatile boolean stopping;
 
     /** A loop over operations until it is stopped or there are no more. */
-    ClosedLoop(List<Target> targets, int inFlight, Supplier<@Nullable Operation> operations) {
+    ClosedLoop(List<Target> targets, int inFlight, Supplier<@Nullable BenchOperation> operations) {
         this.targets = targets;
         this.restsUntilNanos = new long[targets.size()];
         Arrays.fill(restsUntilNanos, System.nanoTime());
@@ -102,7 +102,7 @@ final class ClosedLoop {
 
         void next() {
             synchronized (ClosedLoop.this) {
-                Operation operation = stopping ? null : operations.get();
+                BenchOperation operation = stopping ? null : operations.get();
                 if (operation == null) {
                     ended.countDown();
                     if (ended.getCount() == 0) {
@@ -117,7 +117,7 @@ final class ClosedLoop {
             }
         }
 
-        private void attempt(Operation operation) {
+        private void attempt(BenchOperation operation) {
             int target = targetFrom(number + attempts++);
             var _ = targets.get(target).send(operation).whenComplete((isFound, thrown) -> {
                 synchronized (ClosedLoop.this) {
@@ -135,7 +135,7 @@ final class ClosedLoop {
             return Optional.ofNullable(measuredBy).filter(begunIn -> begunIn == meter);
         }
 
-        private void answered(Operation operation, boolean isFound) {
+        private void answered(BenchOperation operation, boolean isFound) {
             meter().ifPresent(counting -> {
                 if (isFound) {
                     counting.succeeded(operation.isRead(), System.nanoTime() - startedNanos);
@@ -147,7 +147,7 @@ final class ClosedLoop {
         }
 
         /** What surely was not done is tried once at each node, as one operation; its latency has all of the tries. */
-        private void failed(Operation operation, int target, Throwable thrown) {
+        private void failed(BenchOperation operation, int target, Throwable thrown) {
             if (thrown instanceof NotAppliedException failure
                     && !(failure instanceof RefusedException)
                     && !failure.isInternal()) {

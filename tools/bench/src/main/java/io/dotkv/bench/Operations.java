@@ -29,23 +29,23 @@ final class Operations {
         random.nextBytes(pool);
     }
 
-    Operation next() {
+    BenchOperation next() {
         int key = chooser.next(random);
         return random.nextInt(100) < settings.workload().readPercent()
-                ? new Operation(Operation.Kind.GET, key(key), Bytes.EMPTY)
+                ? new BenchOperation(BenchOperation.Kind.GET, key(key), Bytes.EMPTY)
                 : put(key);
     }
 
     /** A blind put of the key with this number. */
-    Operation put(int key) {
+    BenchOperation put(int key) {
         written.set(key);
         ByteBuffer value = ByteBuffer.wrap(pool, random.nextInt(POOL_BYTES), settings.valueBytes());
-        return new Operation(Operation.Kind.PUT, key(key), Bytes.copyOf(value));
+        return new BenchOperation(BenchOperation.Kind.PUT, key(key), Bytes.copyOf(value));
     }
 
     /** A deletion of the key with this number. */
-    Operation delete(int key) {
-        return new Operation(Operation.Kind.DELETE, key(key), Bytes.EMPTY);
+    BenchOperation delete(int key) {
+        return new BenchOperation(BenchOperation.Kind.DELETE, key(key), Bytes.EMPTY);
     }
 
     private static String key(int number) {

@@ -24,7 +24,7 @@ final class Target {
     }
 
     /** The result is false for a get that has found no value. */
-    CompletionStage<Boolean> send(Operation operation) {
+    CompletionStage<Boolean> send(BenchOperation operation) {
         String key = operation.key();
         return switch (operation.kind()) {
             case GET -> keys.get(key).thenApply(GetResult::isFound);
@@ -35,9 +35,9 @@ final class Target {
     }
 
     /** Sends gets, or puts, as one batch. The result is whether each has succeeded. */
-    CompletionStage<Boolean> sendBatch(List<Operation> group) {
+    CompletionStage<Boolean> sendBatch(List<BenchOperation> group) {
         if (group.getFirst().isRead()) {
-            return keys.getMany(group.stream().map(Operation::key).toList())
+            return keys.getMany(group.stream().map(BenchOperation::key).toList())
                     .thenApply(results -> results.stream()
                             .allMatch(each ->
                                     each.failure().isEmpty() && each.get().isFound()));

@@ -41,7 +41,7 @@ public final class Client implements AutoCloseable {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.channels = new Channels(credentials);
-        channels.connectIfFirst(endpoints.getFirst());
+        channels.connectIfFirst(endpoints.get(0));
     }
 
     /** The endpoints, in the order in which they are tried. */
@@ -79,7 +79,7 @@ public final class Client implements AutoCloseable {
         long deadline = deadline();
         return retry(
                 policy,
-                (endpoint, _) -> attempt(
+                (endpoint, failures) -> attempt(
                         kind, endpoint, method, request, deadline + heldNanos, share(endpoint, deadline) + heldNanos));
     }
 
@@ -103,7 +103,7 @@ public final class Client implements AutoCloseable {
      */
     public <Q, R> Optional<CallFailed> follow(MethodDescriptor<Q, R> method, Q request, Predicate<R> wantsMore)
             throws CallFailed {
-        return retry(RetryPolicy.ONCE, (endpoint, _) -> {
+        return retry(RetryPolicy.ONCE, (endpoint, failures) -> {
             Following<Q, R> following = new Following<>(channels, endpoint, method, timeout);
             try {
                 following.run(request, wantsMore, false);
@@ -138,7 +138,7 @@ public final class Client implements AutoCloseable {
 
     /** Makes attempts within the timeout. */
     <T> T retry(RetryPolicy policy, Attempts.Attempt<T, RuntimeException> attempt) throws CallFailed {
-        return attempts(policy, timeout).run(attempt, _ -> {});
+        return attempts(policy, timeout).run(attempt, failure -> {});
     }
 
     Attempts attempts(RetryPolicy policy, Duration patience) {

@@ -1,7 +1,6 @@
 package io.dotkv.client.internal;
 
 import io.dotkv.client.call.Retry;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -16,7 +15,8 @@ public enum RetryPolicy {
     /** Rounds of {@link #ONCE}, also after an unknown outcome. Each round begins at the first endpoint. */
     UNTIL_KNOWN,
     /**
-     * Rounds through all endpoints, past every failure that a retry can mend. Its pauses are those of {@link #LOAD}.
+     * Rounds through all endpoints, past every failure that a retry can mend. Its pauses are random, and as long as the
+     * node asks for.
      */
     FAIL_OVER,
     /** Rounds of {@link #ONCE} for a change that has no request id: an unknown outcome ends them. */
@@ -30,9 +30,7 @@ public enum RetryPolicy {
     /** A watch that has not begun tries each endpoint once, so that a wrong one is reported. */
     WATCH_START,
     /** A watch that has begun. */
-    WATCH,
-    /** One of many operations in flight. Its pauses are random, and as long as the node asks for. */
-    LOAD;
+    WATCH;
 
     /** The policy of a single call. */
     static RetryPolicy of(Retry retry, Call.Effect effect) {
@@ -55,7 +53,7 @@ public enum RetryPolicy {
             case BATCH_UNTIL_KNOWN -> BATCH.passesOver(failure) || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;
             case TRANSFER -> failure.isNotOffered();
             case WATCH_START -> failure.verdict() != RetryDecision.REFUSED;
-            case WATCH, LOAD -> false;
+            case WATCH -> false;
         };
     }
 
@@ -69,11 +67,6 @@ public enum RetryPolicy {
             case WHILE_NOT_APPLIED -> failure.verdict() == RetryDecision.NOT_APPLIED;
             case BATCH_UNTIL_KNOWN -> passesOver(failure);
             case TRANSFER, WATCH -> !isRefused || failure.reason().equals("NO_CLUSTER");
-            // A key that is full stays so. Any other precondition is a cluster that has not formed yet.
-            case LOAD ->
-                !isRefused
-                        || (failure.code() == Status.Code.FAILED_PRECONDITION
-                                && !failure.reason().equals("CHANGE_IMPOSSIBLE"));
         };
     }
 
@@ -94,7 +87,7 @@ public enum RetryPolicy {
                     case BATCH_UNTIL_KNOWN -> 200;
                     case TRANSFER -> 250;
                     case WATCH -> 500;
-                    case FAIL_OVER, LOAD ->
+                    case FAIL_OVER ->
                         Math.max(
                                 failure.retryAfter().map(Duration::toMillis).orElse(0L),
                                 halfToAllOf(doubled(25, earlier)));

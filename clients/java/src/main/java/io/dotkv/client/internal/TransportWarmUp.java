@@ -1,12 +1,14 @@
 package io.dotkv.client.internal;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.dotkv.proto.replication.v1.GetRequest;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.local.LocalAddress;
@@ -42,9 +44,11 @@ final class TransportWarmUp {
                 .disableRetry()
                 .build();
         try {
-            var unused = HealthGrpc.newBlockingStub(nowhere)
-                    .withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS)
-                    .check(HealthCheckRequest.getDefaultInstance());
+            var unused = ClientCalls.blockingUnaryCall(
+                    nowhere,
+                    ReplicationServiceGrpc.getGetMethod(),
+                    CallOptions.DEFAULT.withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS),
+                    GetRequest.getDefaultInstance());
         } catch (StatusRuntimeException expected) {
             // The classes are loaded.
         } finally {

@@ -112,7 +112,7 @@ class AttemptsTest {
 
     @Test
     void aLoadWaitsForAClusterButNotForAKeyThatIsFull() {
-        Attempts attempts = new Attempts(RetryPolicy.LOAD, Duration.ofMinutes(1), 0);
+        Attempts attempts = new Attempts(RetryPolicy.FAIL_OVER, Duration.ofMinutes(1), 0);
 
         assertThat(attempts.failed(noCluster, 0).orElseThrow()).isBetween(Duration.ofMillis(12), Duration.ofMillis(25));
         assertThat(attempts.failed(refusal("CHANGE_IMPOSSIBLE"), 0)).isEmpty();

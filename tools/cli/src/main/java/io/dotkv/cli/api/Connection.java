@@ -32,7 +32,7 @@ public final class Connection {
 
     /** A client with the settings of most commands, whose calls {@code --trace} shows. */
     public static DotKv open(List<Endpoint> endpoints, Duration timeout, Credentials credentials) {
-        return TracedCalls.ifWanted(open(to(endpoints, timeout, credentials)), credentials);
+        return CommandTraces.ifWanted(open(to(endpoints, timeout, credentials)), credentials);
     }
 
     /** A usage error if the certificates cannot be used. */

@@ -49,7 +49,7 @@ public final class EndpointOption {
     public DotKv open(Duration timeout) {
         return shared == null
                 ? Connection.open(endpoints, timeout, credentials.get())
-                : TracedCalls.ifWanted(shared.borrowed().withTimeout(timeout).at(endpoints), credentials.get());
+                : CommandTraces.ifWanted(shared.borrowed().withTimeout(timeout).at(endpoints), credentials.get());
     }
 
     /** The endpoints: at least one. */

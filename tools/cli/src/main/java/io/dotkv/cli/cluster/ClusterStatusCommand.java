@@ -153,7 +153,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 if (watch) {
                     console.clearScreen();
                 }
-                new StatusTable(status, security).printTo(console.out());
+                new ClusterStatusTable(status, security).printTo(console.out());
                 console.out().println(verdict);
             }
         }

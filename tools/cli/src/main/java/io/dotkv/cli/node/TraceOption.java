@@ -1,7 +1,7 @@
 package io.dotkv.cli.node;
 
+import io.dotkv.cli.api.CommandTraces;
 import io.dotkv.cli.api.Console;
-import io.dotkv.cli.api.TracedCalls;
 import java.util.function.IntSupplier;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,18 +25,18 @@ public final class TraceOption {
                     parsed.commandSpec().commandLine(),
                     "--trace is for commands that call a node, such as put and get");
         }
-        TracedCalls traces = new TracedCalls();
+        CommandTraces traces = new CommandTraces();
         try {
-            int exitCode = ScopedValue.where(TracedCalls.CURRENT, traces).call(command::getAsInt);
+            int exitCode = ScopedValue.where(CommandTraces.CURRENT, traces).call(command::getAsInt);
             if (traces.count() == 0) {
                 console.say("Nothing was traced: --trace covers single calls, and no streams or bulk loads.");
             }
             return exitCode;
         } finally {
             traces.sent().forEach(trace -> TracePrinter.print(trace, console));
-            if (traces.count() > TracedCalls.MAX_CALLS) {
+            if (traces.count() > CommandTraces.MAX_CALLS) {
                 console.say(
-                        "Only the first " + TracedCalls.MAX_CALLS + " of " + traces.count() + " calls were traced.");
+                        "Only the first " + CommandTraces.MAX_CALLS + " of " + traces.count() + " calls were traced.");
             }
         }
     }

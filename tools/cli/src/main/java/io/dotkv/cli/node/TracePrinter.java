@@ -1,9 +1,9 @@
 package io.dotkv.cli.node;
 
+import io.dotkv.cli.api.CommandTraces;
 import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.Table;
-import io.dotkv.cli.api.TracedCalls;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.node.RequestTrace;
 import io.dotkv.client.admin.node.RequestTrace.Span;
@@ -35,7 +35,7 @@ final class TracePrinter {
     }
 
     /** Fetches the trace of a call, and prints it. The client of the command is closed by now. */
-    static void print(TracedCalls.Sent call, Console console) {
+    static void print(CommandTraces.Sent call, Console console) {
         try (DotKv db = Connection.open(Connection.to(List.of(call.node()), FETCH, call.credentials()))) {
             print(call, db.admin().node(call.node()).trace(call.traceId()), console);
         } catch (DotKvException failure) {
@@ -43,7 +43,7 @@ final class TracePrinter {
         }
     }
 
-    private static void print(TracedCalls.Sent call, RequestTrace trace, Console console) {
+    private static void print(CommandTraces.Sent call, RequestTrace trace, Console console) {
         List<Span> spans = trace.spans();
         Set<String> ids = spans.stream().map(Span::id).collect(Collectors.toSet());
         List<Span> roots =

@@ -11,11 +11,12 @@ import picocli.CommandLine.IVersionProvider;
  * Which build this is: the version from the jar, and the commit from the file {@code COMMIT} of the distribution. The
  * commit is in no jar, so that the same sources give the same jars.
  */
-final class Version implements IVersionProvider {
+final class ProgramVersion implements IVersionProvider {
     /** The program and its version. */
     static String release() {
         return "dotkv "
-                + Objects.requireNonNullElse(Version.class.getPackage().getImplementationVersion(), "(not from a jar)");
+                + Objects.requireNonNullElse(
+                        ProgramVersion.class.getPackage().getImplementationVersion(), "(not from a jar)");
     }
 
     /** The release, and the commit where it is known. */

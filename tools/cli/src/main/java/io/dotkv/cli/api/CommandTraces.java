@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The first calls of a command that runs with {@code --trace}. Any thread. */
-public final class TracedCalls {
+public final class CommandTraces {
     /** Bound while such a command runs. */
-    public static final ScopedValue<TracedCalls> CURRENT = ScopedValue.newInstance();
+    public static final ScopedValue<CommandTraces> CURRENT = ScopedValue.newInstance();
 
     /** Later calls of a command are not traced. */
     public static final int MAX_CALLS = 10;
@@ -27,7 +27,7 @@ public final class TracedCalls {
         if (!CURRENT.isBound()) {
             return db;
         }
-        TracedCalls traces = CURRENT.get();
+        CommandTraces traces = CURRENT.get();
         return db.withTracing((node, traceId) ->
                 traces.calls.incrementAndGet() <= MAX_CALLS && traces.sent.add(new Sent(node, traceId, credentials)));
     }

@@ -3,7 +3,7 @@ package io.dotkv.bench;
 import io.dotkv.client.data.Bytes;
 
 /** One operation of a benchmark. Only a put has a value. */
-record Operation(Kind kind, String key, Bytes value) {
+record BenchOperation(Kind kind, String key, Bytes value) {
     enum Kind {
         GET,
         PUT,

@@ -18,13 +18,13 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Prints the status of a cluster for people: a row for each node, and then a sentence for all that is unusual. */
-record StatusTable(ClusterStatus status, SecurityReport security) {
+record ClusterStatusTable(ClusterStatus status, SecurityReport security) {
     void printTo(PrintStream out) {
         List<NodeReport> nodes = status.nodes();
         table().printTo(out);
-        ofStorages(StatusTable::damage).forEach(out::println);
-        ofStorages(StatusTable::full).forEach(out::println);
-        ofStorages(StatusTable::hints).forEach(out::println);
+        ofStorages(ClusterStatusTable::damage).forEach(out::println);
+        ofStorages(ClusterStatusTable::full).forEach(out::println);
+        ofStorages(ClusterStatusTable::hints).forEach(out::println);
         out.println();
         status.mismatches().stream().map(this::sentence).forEach(out::println);
         tellMoves(out);
@@ -38,7 +38,7 @@ record StatusTable(ClusterStatus status, SecurityReport security) {
         security.warnings().forEach(out::println);
         NodeDifferences differences = new NodeDifferences(nodes);
         differences.ofSettings().forEach(out::println);
-        ofStorages(StatusTable::siblings).forEach(out::println);
+        ofStorages(ClusterStatusTable::siblings).forEach(out::println);
         differences.ofFormats().forEach(out::println);
         status.availability()
                 .map(AvailabilityReport::new)
@@ -92,7 +92,7 @@ record StatusTable(ClusterStatus status, SecurityReport security) {
                 lag,
                 String.format(Locale.ROOT, "%,.1f MB", held.diskBytes() / 1e6),
                 storage.engine() + ", " + storage.durability()
-                        + room(storage).map(StatusTable::fullness).orElse(""),
+                        + room(storage).map(ClusterStatusTable::fullness).orElse(""),
                 storage.version().isEmpty() ? "-" : storage.version());
     }
 
