@@ -25,13 +25,13 @@ final class KubernetesOptions {
             names = "--kubernetes-zones",
             split = ",",
             paramLabel = "ZONE",
-            description = "Zones that the pods take in turn, by their ordinals.")
+            description = "Zones that the pods take in turn, by their ordinals, instead of --zone.")
     private List<String> zones = List.of();
 
     @Option(
             names = "--kubernetes-zone-label",
             paramLabel = "LABEL",
-            description = "Take the zone from this label of --kubernetes-node.")
+            description = "Take the zone from this label of --kubernetes-node, instead of --zone.")
     private @Nullable String zoneLabel;
 
     @Option(names = "--kubernetes-node", paramLabel = "NAME", description = "The Kubernetes node that runs the pod.")
@@ -49,10 +49,7 @@ final class KubernetesOptions {
         refuse(
                 zoneLabel != null && (node == null || !node.matches("[a-z0-9][a-z0-9.-]*")),
                 "--kubernetes-zone-label needs --kubernetes-node, the name of a Kubernetes node");
-        boolean hasZone = !settings.layout().role().zone().isEmpty();
-        refuse(
-                (hasZone ? 1 : 0) + (zones.isEmpty() ? 0 : 1) + (zoneLabel == null ? 0 : 1) > 1,
-                "give only one of --zone, --kubernetes-zones and --kubernetes-zone-label");
+        refuse(!zones.isEmpty() && zoneLabel != null, "give only one of --kubernetes-zones and --kubernetes-zone-label");
         refuse(
                 pod(settings).isEmpty(),
                 "--kubernetes needs the name of a pod of a StatefulSet, such as dotkv-0, not " + settings.name());

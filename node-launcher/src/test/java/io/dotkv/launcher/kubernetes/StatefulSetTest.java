@@ -123,6 +123,7 @@ class StatefulSetTest {
             objects.put(SET, answer);
             assertThatThrownBy(set::read).isExactlyInstanceOf(IOException.class);
         }
+        specify("u", 4, 3, 3);
         Files.writeString(folder.resolve("token"), "expired");
         assertThatThrownBy(set::read).hasMessageContaining("401").hasMessageNotContaining("expired");
     }

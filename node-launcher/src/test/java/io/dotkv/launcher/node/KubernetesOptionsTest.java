@@ -16,7 +16,7 @@ class KubernetesOptionsTest {
         "--kubernetes --name=n1, the name of a pod",
         "--kubernetes --name=db-0 --services=storage, needs all layers",
         "--kubernetes --name=db-0 --kubernetes-zone-label=zone --kubernetes-node=../pods, needs --kubernetes-node",
-        "--kubernetes --name=db-0 --kubernetes-zones=a --zone=b, only one of"
+        "--kubernetes --name=db-0 --kubernetes-zones=a --kubernetes-zone-label=zone --kubernetes-node=m, only one of"
     })
     void optionsThatDoNotFitAreRefused(String options, String words, @TempDir Path data) {
         NodeCommand node = new NodeCommand();
