@@ -49,7 +49,9 @@ final class KubernetesOptions {
         refuse(
                 zoneLabel != null && (node == null || !node.matches("[a-z0-9][a-z0-9.-]*")),
                 "--kubernetes-zone-label needs --kubernetes-node, the name of a Kubernetes node");
-        refuse(!zones.isEmpty() && zoneLabel != null, "give only one of --kubernetes-zones and --kubernetes-zone-label");
+        refuse(
+                !zones.isEmpty() && zoneLabel != null,
+                "give only one of --kubernetes-zones and --kubernetes-zone-label");
         refuse(
                 pod(settings).isEmpty(),
                 "--kubernetes needs the name of a pod of a StatefulSet, such as dotkv-0, not " + settings.name());

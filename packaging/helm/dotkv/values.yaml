@@ -1,0 +1,144 @@
+# See docs/operate/kubernetes.md. Choose one of tls.authorities and insecure; all else has a default.
+
+# The number of pods. A lower number hands the data over first, and 0 stops the cluster and keeps its data.
+replicaCount: 3
+
+image:
+  repository: dotkv
+  # Default: the appVersion of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# These count when the cluster forms, and cannot change afterwards.
+cluster:
+  # The pods that form the cluster (--expect), and that others join through. 1 is for development, and cannot grow.
+  founders: 3
+  # A power of two, and at least 10 for each pod that the cluster may ever have.
+  partitions: 256
+  # Replicas of each partition. Change them later with "dotkv cluster replicas".
+  replicas: 3
+
+# No TLS and no users: whoever reaches a pod can read, change and delete all data.
+insecure: false
+
+tls:
+  # The config map whose key ca.crt has the trusted authorities. Setting it turns TLS and authentication on.
+  authorities: ""
+  # The pods with the ordinals below this number can have a certificate, each in the secret POD-tls.
+  # A change restarts the pods.
+  maxPods: 9
+  # With an issuer, cert-manager makes these secrets.
+  certManager:
+    # Such as {name: dotkv-ca, kind: Issuer}.
+    issuerRef: {}
+    # The CLUSTER of spiffe://CLUSTER/node/POD.
+    cluster: dotkv
+    duration: 2160h
+    # Nodes warn of a certificate that has less than 30 days left.
+    renewBefore: 840h
+    # Further names under which clients reach the nodes.
+    extraDnsNames: []
+
+# The replicas of a partition are in as many zones as possible. Set at most one of these.
+zones:
+  # The label of the Kubernetes nodes, such as topology.kubernetes.io/zone. It needs a ClusterRole that reads nodes.
+  nodeLabel: ""
+  # Names that the pods take in turn. They do not affect scheduling.
+  names: []
+
+# The memory of a node (--memory-mib). Its container gets 256 MiB more, for commands that run beside it.
+memoryMiB: 1024
+# Takes precedence over that.
+resources:
+  requests:
+    cpu: 500m
+
+storage:
+  size: 10Gi
+  # Default: that of the Kubernetes cluster.
+  className: ""
+
+# Further options of "dotkv node", such as ["--log-format=json", "--retain=orders/=7d"].
+options: []
+# Further options of Java.
+javaOptions: ""
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# How long a pod that is scaled away may hand over before it is killed and recalled. A restart takes seconds.
+terminationGracePeriodSeconds: 3600
+# None by default: a node ends by itself on a fatal error, and a pod that waits for its turn has no open port.
+livenessProbe: {}
+
+service:
+  type: ClusterIP
+  annotations: {}
+clusterDomain: cluster.local
+
+podDisruptionBudget:
+  enabled: true
+
+metrics:
+  # Serves /metrics on port 9401, without authentication.
+  enabled: true
+  # For the Prometheus Operator.
+  podMonitor:
+    enabled: false
+    labels: {}
+
+backup:
+  # An existing PersistentVolumeClaim. Setting it turns backups on.
+  claim: ""
+  schedule: "0 2 * * 0"
+  # Empty for full backups only.
+  incrementalSchedule: "0 2 * * 1-6"
+  # With TLS: the secret whose key "token" has the token of a user with the role operate.
+  tokenSecret: ""
+  # Further options of "dotkv backup create", such as ["--rate-mib=50"].
+  options: []
+  resources:
+    requests: {cpu: 200m, memory: 512Mi}
+    limits: {memory: 512Mi}
+
+# Takes the place of replicaCount.
+autoscaling:
+  enabled: false
+  minReplicas: 3
+  maxReplicas: 9
+  targetCPUUtilizationPercentage: 70
+  # Each step moves data, and that uses CPU too.
+  behavior:
+    scaleUp:
+      stabilizationWindowSeconds: 300
+      policies: [{type: Pods, value: 1, periodSeconds: 600}]
+    scaleDown:
+      stabilizationWindowSeconds: 1800
+      policies: [{type: Pods, value: 1, periodSeconds: 1800}]
+
+# required: each pod has a machine of its own. preferred: pods share one if they must, and fail together.
+antiAffinity: required
+nodeAffinity: {}
+nodeSelector: {}
+tolerations: []
+# Default with zones.nodeLabel: an even spread over its values.
+topologySpreadConstraints: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+
+# The name of the objects. Default: that of the release, with -dotkv unless it contains that.
+fullnameOverride: ""
