@@ -38,8 +38,8 @@ SOURCES := $(shell find $(OF_PROGRAM:%=%/src/main)) pom.xml $(OF_PROGRAM:%=%/pom
 
 .PHONY: build
 build: jdk ## build the distribution into node-launcher/target/dotkv, and nothing else
-	@# Maven keeps a list of providers whose source has moved to another module.
-	@rm -rf $(HOME_OF_PROGRAM) $(MODULES:%=%/target/classes/META-INF/services)
+	@# Maven keeps a resource whose source has moved to another module.
+	@rm -rf $(HOME_OF_PROGRAM) $(MODULES:%=%/target/classes/META-INF/services) $(MODULES:%=%/target/classes/logback.xml)
 	@echo "building DotKV"
 	@set -o pipefail; $(MVN) $(PARALLEL) package -pl node-launcher -am -Dmaven.test.skip $(PROFILE) \
 	  | { grep --line-buffered -E '^\[INFO\] Building .*\[[0-9]+/[0-9]+\]$$|^\[ERROR|^[[:alpha:]]' || true; } \
@@ -101,6 +101,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
 	.ci/python-check --long
+	$(MAKE) dist && { .ci/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
 	.ci/reproducible-check
 	.ci/package-check || [ $$? = 77 ]
 	.ci/container-check --from-source || [ $$? = 77 ]
