@@ -4,7 +4,7 @@ import static io.dotkv.security.GuardedNode.whoAmI;
 import static io.dotkv.security.TestIssuer.pem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.cli.backup.BackupStore;
+import io.dotkv.client.admin.backup.BackupStore;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
 import io.dotkv.proto.security.v1.Grant;
@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,11 +98,9 @@ final class RestoredUsersTest {
                 .addTokens(Token.newBuilder().setUser("web").setSha256(Secrets.hash("secret")))
                 .addRevokedCertificates("13")
                 .addRevocations(Revocation.newBuilder().setSerial("13").setIssuer("CN=root")));
-        assertThat(BackupStore.open(folder.resolve("backups"))
-                        .backup(0)
-                        .manifest()
-                        .getPolicy()
-                        .getTokensList())
+        assertThat(BackupStore.open(folder.resolve("backups")).manifest(0))
+                .extracting("policy.tokens")
+                .asInstanceOf(InstanceOfAssertFactories.LIST)
                 .isEmpty();
         node.manage("restore ~/backups");
         assertThat(policy().getUsersList()).isEmpty();

@@ -9,8 +9,8 @@ import static io.dotkv.launcher.fuzz.FuzzSteps.rest;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.protobuf.util.JsonFormat;
-import io.dotkv.cli.backup.BackupChain;
-import io.dotkv.cli.backup.BackupStore;
+import io.dotkv.client.admin.backup.BackupListener;
+import io.dotkv.client.admin.backup.BackupStore;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupManifest;
@@ -35,7 +35,7 @@ import java.util.zip.GZIPOutputStream;
 /** Targets for backups: chains of manifests with their partition files, rows to restore, and tar archives. */
 final class BackupInputs {
     private static final Method ROWS = method("replication.backup.grpc.BackupCodec", "decode", List.class);
-    private static final Method CHECKSUM = method("cli.backup.BackupStore", "checksumOf");
+    private static final Method CHECKSUM = method("client.admin.backup.BackupStore", "checksumOf");
     private static final int BLOCK_BYTES = 512;
     private static final int TAR_CHECKSUM_AT = 148;
 
@@ -94,13 +94,9 @@ final class BackupInputs {
         }
         Function<String, Optional<ByteSource>> find =
                 name -> Optional.ofNullable(name.endsWith(".gz") ? partition : files.get(name));
-        BackupStore store =
-                (BackupStore) object("cli.backup.BackupStore", Path.of("backups"), files.keySet().stream(), find);
-        BackupChain chain = BackupChain.of(store, 0);
-        int partitions = chain.newest().manifest().getPartitionsCount();
-        if (partitions > 0) {
-            chain.verify(partitions - 1, RestorableRows::refusalOf);
-        }
+        BackupStore store = (BackupStore)
+                object("client.admin.backup.BackupStore", Path.of("backups"), files.keySet().stream(), find);
+        store.chain(0).verify(RestorableRows::refusalOf, BackupListener.NONE);
     }
 
     /** The first header gets its checksum. */
@@ -111,7 +107,7 @@ final class BackupInputs {
         System.arraycopy(Bytes.utf8(String.format(Locale.ROOT, "%06o\0", sum)).array(), 0, tar, TAR_CHECKSUM_AT, 7);
         Path file = Files.write(Files.createTempFile("backup", ".tar"), tar);
         try {
-            BackupChain.of(BackupStore.open(file), 0);
+            BackupStore.open(file).chain(0);
         } finally {
             Files.delete(file);
         }

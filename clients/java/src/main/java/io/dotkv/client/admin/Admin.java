@@ -1,5 +1,6 @@
 package io.dotkv.client.admin;
 
+import io.dotkv.client.admin.backup.BackupAdmin;
 import io.dotkv.client.admin.cluster.ClusterAdmin;
 import io.dotkv.client.admin.node.NodeAdmin;
 import io.dotkv.client.admin.security.SecurityAdmin;
@@ -48,5 +49,10 @@ public final class Admin {
     /** Users, roles, tokens and certificates. */
     public SecurityAdmin security() {
         return new SecurityAdmin(async.security());
+    }
+
+    /** Backups and restores. */
+    public BackupAdmin backups() {
+        return new BackupAdmin(async.backups());
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.client.admin;
 
+import io.dotkv.client.admin.backup.AsyncBackupAdmin;
 import io.dotkv.client.admin.cluster.AsyncClusterAdmin;
 import io.dotkv.client.admin.node.AsyncNodeAdmin;
 import io.dotkv.client.admin.security.AsyncSecurityAdmin;
@@ -34,5 +35,10 @@ public final class AsyncAdmin {
     /** See {@link Admin#security}. */
     public AsyncSecurityAdmin security() {
         return new AsyncSecurityAdmin(caller);
+    }
+
+    /** See {@link Admin#backups}. */
+    public AsyncBackupAdmin backups() {
+        return new AsyncBackupAdmin(caller);
     }
 }

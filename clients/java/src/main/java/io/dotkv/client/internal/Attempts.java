@@ -57,7 +57,7 @@ public final class Attempts {
      *
      * @param retrying is told of each failure that another attempt follows
      */
-    <T, E extends Exception> T run(Attempt<T, E> attempt, Consumer<CallFailed> retrying) throws CallFailed, E {
+    public <T, E extends Exception> T run(Attempt<T, E> attempt, Consumer<CallFailed> retrying) throws CallFailed, E {
         while (true) {
             try {
                 return attempt.at(next(), failures);
@@ -74,7 +74,7 @@ public final class Attempts {
 
     /** Where the next attempt goes. */
     public Endpoint next() {
-        index = policy.takesTurns() ? turn.get() : index;
+        index = policy.takesTurns() ? turn.get() % endpoints.size() : index;
         return endpoints.get(index);
     }
 
@@ -131,7 +131,7 @@ public final class Attempts {
 
     /** Of calls that fail at the same endpoint at once, only the first passes the turn on. */
     public void passTurn() {
-        turn.compareAndSet(index, (index + 1) % endpoints.size());
+        turn.updateAndGet(at -> at % endpoints.size() == index ? (index + 1) % endpoints.size() : at);
     }
 
     /** Later failures are judged by another policy. */

@@ -121,7 +121,7 @@ public final class Caller {
 
     /** The decisions of a policy, for a stream that makes its attempts itself. */
     public Attempts attempts(RetryPolicy policy, Duration patience) {
-        return new Attempts(policy, endpoints(), new AtomicInteger(), patience, System.nanoTime());
+        return new Attempts(policy, endpoints(), turn, patience, System.nanoTime());
     }
 
     /** The nodes to try, the best first. */

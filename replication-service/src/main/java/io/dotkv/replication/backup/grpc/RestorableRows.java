@@ -1,6 +1,8 @@
 package io.dotkv.replication.backup.grpc;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
@@ -11,6 +13,7 @@ import io.dotkv.replication.route.KeyText;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.wire.AlgebraCodec;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,8 +26,19 @@ public final class RestorableRows {
 
     private RestorableRows() {}
 
-    /** Describes the row, if a node would refuse it. */
-    public static Optional<String> refusalOf(BackupRow message) {
+    /** Describes the row of an encoded message, if a node would refuse it. */
+    public static Optional<String> refusalOf(byte[] encoded) {
+        // A row can have 64 MiB, so its contents are not copied.
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(encoded).newCodedInput();
+        in.enableAliasing(true);
+        try {
+            return refusalOf(BackupRow.parseFrom(in));
+        } catch (IOException e) {
+            return Optional.of("a row that is not valid (" + e.getMessage() + ")");
+        }
+    }
+
+    private static Optional<String> refusalOf(BackupRow message) {
         try {
             KeyedRow keyed = decode(message);
             // A field has at least two bytes.

@@ -1,6 +1,7 @@
 package io.dotkv.cli.backup;
 
 import io.dotkv.cli.api.Console;
+import io.dotkv.client.admin.backup.BackupStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;

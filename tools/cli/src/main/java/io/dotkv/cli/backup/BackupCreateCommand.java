@@ -5,8 +5,12 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.RetryDecision;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.backup.Backup;
+import io.dotkv.client.admin.backup.BackupException;
+import io.dotkv.client.admin.backup.BackupOptions;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,17 +58,16 @@ final class BackupCreateCommand extends ConsoleCommand {
     private TransferOptions transfer = new TransferOptions();
 
     @Override
-    public Integer call() throws CallFailed, IOException {
+    public Integer call() throws IOException {
         boolean isTar = path.toString().endsWith(".tar");
         UsageException.refuse(isTar && isIncremental, "--incremental needs a folder; a tar file gets one full backup");
-        BackupStore.Backup backup;
+        Backup backup;
+        BackupOptions options = isIncremental ? BackupOptions.DEFAULT.incremental() : BackupOptions.DEFAULT;
         try (BackupProgress progress = new BackupProgress(console);
-                BackupTransfer calls = transfer.open(progress)) {
-            BackupWriter writer = new BackupWriter(calls, isIncremental, resumes);
-            backup = isTar ? writer.toTar(path) : writer.toFolder(path);
-            record(calls, backup);
-        } catch (CallFailed failure) {
-            if (failure.verdict() != RetryDecision.REFUSED) {
+                DotKv db = transfer.open()) {
+            backup = transfer.backups(db, progress).create(path, resumes ? options.resuming() : options);
+        } catch (DotKvException failure) {
+            if (!(failure instanceof RefusedException)) {
                 console.say("the backup is incomplete. The same command with --resume continues it.");
             }
             throw failure;
@@ -76,18 +79,10 @@ final class BackupCreateCommand extends ConsoleCommand {
                             + ". The same command with --resume continues it.",
                     failure);
         }
-        if (!backup.manifest().hasPolicy()) {
+        if (!backup.hasUsers()) {
             console.say("the backup has no users and roles: only upgraded nodes export them.");
         }
         BackupTable.print(console, output.form(), List.of(backup));
         return ExitCode.OK;
-    }
-
-    private void record(BackupTransfer calls, BackupStore.Backup backup) {
-        try {
-            calls.record(backup);
-        } catch (CallFailed failure) {
-            console.say("the backup is complete, but the cluster's metrics do not know of it: " + failure.sentence());
-        }
     }
 }

@@ -3,6 +3,9 @@ package io.dotkv.cli.backup;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.admin.backup.Backup;
+import io.dotkv.client.admin.backup.BackupException;
+import io.dotkv.client.admin.backup.BackupStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,12 +29,12 @@ final class BackupListCommand extends ConsoleCommand {
     @Override
     public Integer call() throws IOException {
         BackupStore store = BackupStore.open(path);
-        List<BackupStore.Backup> backups = new ArrayList<>();
+        List<Backup> backups = new ArrayList<>();
         int exitCode = ExitCode.OK;
         for (int number : store.numbers()) {
             try {
                 if (store.isComplete(number)) {
-                    backups.add(store.backup(number).summary());
+                    backups.add(store.backup(number));
                 } else {
                     console.say("backup " + number + " is incomplete.");
                 }

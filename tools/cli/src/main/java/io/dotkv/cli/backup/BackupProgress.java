@@ -3,11 +3,12 @@ package io.dotkv.cli.backup;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.format.Progress;
-import io.dotkv.client.internal.CallFailed;
+import io.dotkv.client.admin.backup.BackupListener;
+import io.dotkv.client.call.DotKvException;
 import java.util.concurrent.TimeUnit;
 
 /** Shows the progress of a backup or restore. Any thread. */
-final class BackupProgress implements AutoCloseable {
+class BackupProgress implements BackupListener, AutoCloseable {
     private static final long WARN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Progress progress;
@@ -20,22 +21,30 @@ final class BackupProgress implements AutoCloseable {
         this.progress = new Progress(console);
     }
 
-    synchronized void rows(long more) {
+    @Override
+    public synchronized void rows(long more) {
         rows += more;
         show();
     }
 
-    synchronized void partitions(int done, int total) {
+    @Override
+    public synchronized void partitions(int done, int total) {
         this.done = done;
         this.total = total;
         show();
     }
 
-    synchronized void retrying(CallFailed failure) {
+    @Override
+    public synchronized void retrying(DotKvException failure) {
         if (System.nanoTime() - warnedAt >= WARN_NANOS) {
             warnedAt = System.nanoTime();
-            progress.say("retrying: " + failure.sentence());
+            progress.say("retrying: " + failure.getMessage());
         }
+    }
+
+    @Override
+    public synchronized void notRecorded(DotKvException failure) {
+        progress.say("the backup is complete, but the cluster's metrics do not know of it: " + failure.getMessage());
     }
 
     private void show() {

@@ -6,9 +6,11 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.option.OutputOption;
-import io.dotkv.proto.backup.v1.BackupManifest;
-import io.dotkv.proto.backup.v1.PartitionManifest;
+import io.dotkv.client.admin.backup.Backup;
+import io.dotkv.client.admin.backup.BackupPartition;
+import io.dotkv.client.admin.backup.BackupStore;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,36 +31,36 @@ final class BackupShowCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
-        BackupStore.Backup backup = selected.open(console).backup(selected.number());
+        BackupStore store = selected.open(console);
+        Backup backup = store.backup(selected.number());
         switch (output.form()) {
-            case RAW -> console.out().println(backup.manifest().getId());
-            case JSON -> console.out().println(Json.of(backup.manifest()));
-            case TABLE -> print(backup);
+            case RAW -> console.out().println(backup.id());
+            case JSON -> console.out().println(Json.lines(store.manifest(backup.number())));
+            case TABLE -> print(backup, store.partitions(backup.number()));
         }
         return ExitCode.OK;
     }
 
-    private void print(BackupStore.Backup backup) {
-        BackupManifest manifest = backup.manifest();
+    private void print(Backup backup, List<BackupPartition> partitions) {
         new Table()
                 .row("backup", backup.number() + ", " + BackupTable.kind(backup))
-                .row("id", manifest.getId())
-                .row("cluster", manifest.getSource().getClusterId())
-                .row("started", DisplayText.time(manifest.getStarted()))
-                .row("finished", DisplayText.time(manifest.getFinished()))
+                .row("id", backup.id())
+                .row("cluster", backup.source().clusterId())
+                .row("started", DisplayText.time(backup.started()))
+                .row("finished", DisplayText.time(backup.finished()))
                 .printTo(console.out());
         console.out().println();
         Table table = new Table().row("PARTITION", "NODE", "AS OF", "ROWS", "STORED", "DELETED", "SIZE");
-        for (int number = 0; number < manifest.getPartitionsCount(); number++) {
-            PartitionManifest partition = manifest.getPartitions(number);
+        for (int number = 0; number < partitions.size(); number++) {
+            BackupPartition partition = partitions.get(number);
             table.row(
                     Integer.toString(number),
-                    partition.getSnapshot().getNode(),
-                    DisplayText.time(partition.getSnapshot().getTime()),
-                    DisplayText.number(partition.getRows()),
-                    DisplayText.number(partition.getStored()),
-                    DisplayText.number(partition.getDeleted()),
-                    DisplayText.size(partition.getSizeBytes()));
+                    partition.node(),
+                    DisplayText.time(partition.time()),
+                    DisplayText.number(partition.size().rows()),
+                    DisplayText.number(partition.size().stored()),
+                    DisplayText.number(partition.size().deleted()),
+                    DisplayText.size(partition.size().fileBytes()));
         }
         table.printTo(console.out());
     }

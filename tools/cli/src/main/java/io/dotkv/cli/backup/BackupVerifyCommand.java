@@ -3,6 +3,8 @@ package io.dotkv.cli.backup;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.admin.backup.BackupChain;
+import io.dotkv.client.admin.backup.RowVerifier;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,15 +37,11 @@ public final class BackupVerifyCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
-        BackupChain chain = BackupChain.of(selected.open(console), selected.number());
-        int partitions = chain.newest().manifest().getPartitionsCount();
+        BackupChain chain = selected.open(console).chain(selected.number());
         try (BackupProgress progress = new BackupProgress(console)) {
-            for (int partition = 0; partition < partitions; partition++) {
-                progress.partitions(partition, partitions);
-                progress.rows(chain.verify(partition, check).rows());
-            }
+            chain.verify(check, progress);
         }
-        BackupTable.print(console, output.form(), chain.summaries().reversed());
+        BackupTable.print(console, output.form(), chain.backups().reversed());
         console.say("backup " + chain.newest().number() + " is intact.");
         return ExitCode.OK;
     }

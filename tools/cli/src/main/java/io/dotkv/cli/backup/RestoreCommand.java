@@ -6,23 +6,22 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.format.Fields;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.backup.Backup;
+import io.dotkv.client.admin.backup.BackupChain;
+import io.dotkv.client.admin.backup.RestoreOptions;
+import io.dotkv.client.admin.backup.RestoreResult;
+import io.dotkv.client.admin.backup.RowVerifier;
 import io.dotkv.client.admin.security.PolicyRestore;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.RetryDecision;
-import io.dotkv.proto.backup.v1.BackupManifest;
-import io.dotkv.proto.backup.v1.RestoreMode;
-import io.dotkv.proto.backup.v1.RestoreRowsResponse;
-import io.dotkv.proto.backup.v1.RestoreSpec;
-import io.dotkv.proto.security.v1.Policy;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -105,77 +104,59 @@ public final class RestoreCommand extends ConsoleCommand {
     }
 
     @Override
-    public Integer call() throws CallFailed, IOException {
+    public Integer call() throws IOException {
         UsageException.refuse(sequenceGap < 0, "--sequence-gap is 0 or more, not " + sequenceGap);
-        BackupChain chain = BackupChain.of(selected.open(console), selected.number());
-        BackupManifest manifest = chain.newest().manifest();
-        if (withUsers && !manifest.hasPolicy()) {
-            throw new BackupException(
-                    "backup " + chain.newest().number() + " has no users and roles. Restore it without --users.");
+        BackupChain chain = selected.open(console).chain(selected.number());
+        RestoreResult result;
+        try (BackupProgress progress = new RestoreProgress();
+                DotKv db = transfer.open()) {
+            result = transfer.backups(db, progress).restore(chain, options());
+        } catch (UnknownOutcomeException failure) {
+            throw failure.getCause() instanceof DotKvException cause ? withAdvice(cause) : failure;
         }
-        RestoreRowsResponse total;
-        int users;
-        try (BackupProgress progress = new BackupProgress(console);
-                BackupTransfer calls = transfer.open(progress)) {
-            if (withUsers) {
-                try (DotKv db = transfer.connect()) {
-                    UserRestore.check(db, manifest.getPolicy());
-                }
-            }
-            BackupRestorer restorer = new BackupRestorer(calls, chain, spec(manifest));
-            String clusterId = restorer.begin(check);
-            console.say("restoring backup " + chain.newest().number() + " of " + DisplayText.time(manifest.getStarted())
-                    + ".");
-            if (!clusterId.equals(manifest.getSource().getClusterId())) {
-                warn();
-            }
-            try {
-                total = restorer.restore(clusterId);
-                users = withUsers ? restoreUsers(manifest.getPolicy()) : 0;
-            } catch (CallFailed failure) {
-                throw failure.afterOtherWrites(advice(failure.verdict() == RetryDecision.REFUSED));
-            }
+        List<String> kept = result.users().map(PolicyRestore::keptUsers).orElse(List.of());
+        if (!kept.isEmpty()) {
+            console.say("these users have other roles or limits than in the backup, and keep them: "
+                    + DisplayText.line(String.join(", ", kept)));
         }
-        print(total, users);
+        print(result, result.users().map(users -> users.addedUsers().size()).orElse(0));
         return ExitCode.OK;
     }
 
-    private static String advice(boolean isRefused) {
-        return isRefused
+    private RestoreOptions options() {
+        RestoreOptions options = RestoreOptions.DEFAULT
+                .withPrefix(prefix.text())
+                .withMode(RestoreOptions.Mode.valueOf(mode.name()))
+                .withSequenceGap(sequenceGap)
+                .withVerifier(check);
+        options = target == null ? options : options.into(target);
+        return withUsers ? options.withUsers() : options;
+    }
+
+    private static UnknownOutcomeException withAdvice(DotKvException cause) {
+        String advice = cause instanceof RefusedException
                 ? "The restore is incomplete, and stops here again unless the cause is removed."
                 : "The restore is incomplete. The same command continues it.";
+        return new UnknownOutcomeException(
+                cause.getMessage() + " " + advice,
+                cause.code(),
+                cause.reason(),
+                cause.endpoint().orElse(null),
+                "");
     }
 
-    /** Returns how many were added. The policy can have changed while the keys were restored. */
-    private int restoreUsers(Policy saved) throws BackupException {
-        PolicyRestore plan;
-        try (DotKv db = transfer.connect()) {
-            plan = UserRestore.apply(db, saved);
-        } catch (DotKvException failure) {
-            String sentence = failure.getMessage() + " " + advice(failure instanceof RefusedException);
-            throw new UnknownOutcomeException(
-                    sentence,
-                    failure.code(),
-                    failure.reason(),
-                    failure.endpoint().orElse(null),
-                    "");
+    private final class RestoreProgress extends BackupProgress {
+        RestoreProgress() {
+            super(console);
         }
-        if (!plan.keptUsers().isEmpty()) {
-            console.say("these users have other roles or limits than in the backup, and keep them: "
-                    + DisplayText.line(String.join(", ", plan.keptUsers())));
-        }
-        return plan.addedUsers().size();
-    }
 
-    private RestoreSpec spec(BackupManifest manifest) {
-        return RestoreSpec.newBuilder()
-                .setBackupId(manifest.getId())
-                .setSource(manifest.getSource())
-                .setPrefixBytes(prefix.bytes())
-                .setTarget(target == null ? prefix.bytes().toStringUtf8() : target)
-                .setMode(RestoreMode.valueOf(mode.name()))
-                .setSequenceGap(sequenceGap)
-                .build();
+        @Override
+        public void restoring(Backup backup, String clusterId) {
+            console.say("restoring backup " + backup.number() + " of " + DisplayText.time(backup.started()) + ".");
+            if (!clusterId.equals(backup.source().clusterId())) {
+                warn();
+            }
+        }
     }
 
     private void warn() {
@@ -186,23 +167,28 @@ public final class RestoreCommand extends ConsoleCommand {
                 + (withUsers ? "" : " Users and roles need --users."));
     }
 
-    private void print(RestoreRowsResponse total, int users) {
+    private void print(RestoreResult total, int users) {
         switch (output.form()) {
-            case RAW -> console.out().println(total.getWritten());
-            case JSON -> {
-                Map<String, Object> fields =
-                        Json.fields(total, "written equal kept expired doneBefore sequences sessions");
-                fields.put("users", users);
-                console.out().println(Json.of(fields));
-            }
+            case RAW -> console.out().println(total.written());
+            case JSON ->
+                console.out()
+                        .println(Json.of(new Fields()
+                                .with("written", total.written())
+                                .with("equal", total.equal())
+                                .with("kept", total.kept())
+                                .with("expired", total.expired())
+                                .with("doneBefore", total.doneBefore())
+                                .with("sequences", total.sequences())
+                                .with("sessions", total.sessions())
+                                .with("users", users)));
             case TABLE -> {
-                Table table = new Table().row("written", DisplayText.number(total.getWritten()));
-                row(table, "equal", total.getEqual(), "were there already");
-                row(table, "kept", total.getKept(), "have other contents; --mode overwrite replaces them");
-                row(table, "expired", total.getExpired(), "were skipped");
-                row(table, "done before", total.getDoneBefore(), "were skipped; --mode missing looks at them again");
-                row(table, "sequences", total.getSequences(), "were raised");
-                row(table, "sessions", total.getSessions(), "leases, locks and consumer groups were skipped");
+                Table table = new Table().row("written", DisplayText.number(total.written()));
+                row(table, "equal", total.equal(), "were there already");
+                row(table, "kept", total.kept(), "have other contents; --mode overwrite replaces them");
+                row(table, "expired", total.expired(), "were skipped");
+                row(table, "done before", total.doneBefore(), "were skipped; --mode missing looks at them again");
+                row(table, "sequences", total.sequences(), "were raised");
+                row(table, "sessions", total.sessions(), "leases, locks and consumer groups were skipped");
                 row(table, "users", users, "were added; create new tokens for them");
                 table.printTo(console.out());
             }

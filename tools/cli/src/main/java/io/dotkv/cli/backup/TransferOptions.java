@@ -3,6 +3,8 @@ package io.dotkv.cli.backup;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.backup.BackupAdmin;
+import io.dotkv.client.admin.backup.BackupListener;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,16 +28,16 @@ final class TransferOptions {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    DotKv connect() {
+    DotKv open() {
+        UsageException.refuse(rateMib < 0, "--rate-mib is 0 or more, not " + rateMib);
         return client.open();
     }
 
-    BackupTransfer open(BackupProgress progress) {
-        UsageException.refuse(rateMib < 0, "--rate-mib is 0 or more, not " + rateMib);
-        return new BackupTransfer(
-                client.openClient(),
-                patience,
-                rateMib == 0 ? Double.POSITIVE_INFINITY : Math.scalb((double) rateMib, 20),
-                progress);
+    BackupAdmin backups(DotKv db, BackupListener listener) {
+        return db.admin()
+                .backups()
+                .withRate(rateMib == 0 ? Long.MAX_VALUE : (long) rateMib << 20)
+                .withPatience(patience)
+                .withListener(listener);
     }
 }

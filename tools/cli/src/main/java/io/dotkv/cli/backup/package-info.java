@@ -1,8 +1,4 @@
-/**
- * The commands for backups and restores, with their files. {@link io.dotkv.cli.backup.BackupStore} reads backups,
- * {@link io.dotkv.cli.backup.BackupWriter} creates one, and {@link io.dotkv.cli.backup.BackupRestorer} sends one to a
- * cluster.
- */
+/** The commands for backups and restores: their options and output. The work is that of the client's {@code admin}. */
 @NullMarked
 package io.dotkv.cli.backup;
 

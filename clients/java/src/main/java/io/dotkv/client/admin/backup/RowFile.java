@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
@@ -6,7 +6,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import io.dotkv.kernel.Key;
 import io.dotkv.proto.backup.v1.BackupRow;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -18,6 +17,7 @@ final class RowFile implements Closeable {
     /** No node takes a larger message. */
     private static final int MAX_ROW_BYTES = 64 << 20;
 
+    private static final int MAX_KEY_BYTES = 4096;
     private static final int KEY_TAG = BackupRow.KEY_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private final InputStream in;
@@ -41,7 +41,7 @@ final class RowFile implements Closeable {
         }
         int keyBytes = in.read() == KEY_TAG ? CodedInputStream.readRawVarint32(in.read(), in) : 0;
         unreadBytes = length - 1 - CodedOutputStream.computeUInt32SizeNoTag(keyBytes) - keyBytes;
-        if (keyBytes < 1 || keyBytes > Key.MAX_BYTES || unreadBytes < 0) {
+        if (keyBytes < 1 || keyBytes > MAX_KEY_BYTES || unreadBytes < 0) {
             throw new InvalidProtocolBufferException("a row does not begin with a key");
         }
         ByteString before = key;

@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.PartitionManifest;

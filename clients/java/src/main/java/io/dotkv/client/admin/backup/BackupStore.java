@@ -1,12 +1,12 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.dotkv.proto.backup.v1.BackupManifest;
-import io.dotkv.proto.backup.v1.PartitionManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,13 +16,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the backups in a folder or a tar file. Each has a number, and is complete when it has a manifest. Any thread.
+ * Reads the backups in a folder or a tar file, without a cluster. Each has a number, and is complete when it has a
+ * manifest. Any thread.
  */
 public final class BackupStore {
     static final int FORMAT = 1;
@@ -36,29 +36,6 @@ public final class BackupStore {
     private final Function<String, Optional<ByteSource>> files;
     private final List<Integer> numbers;
 
-    /** A complete backup. */
-    public record Backup(int number, BackupManifest manifest) {
-        /** The sum over its partitions. */
-        public long sum(ToLongFunction<PartitionManifest> figure) {
-            return manifest.getPartitionsList().stream().mapToLong(figure).sum();
-        }
-
-        /** A small form for lists: one entry has the sums of all partitions. */
-        public Backup summary() {
-            return new Backup(
-                    number,
-                    manifest.toBuilder()
-                            .clearPolicy()
-                            .clearPartitions()
-                            .addPartitions(PartitionManifest.newBuilder()
-                                    .setRows(sum(PartitionManifest::getRows))
-                                    .setStored(sum(PartitionManifest::getStored))
-                                    .setDeleted(sum(PartitionManifest::getDeleted))
-                                    .setSizeBytes(sum(PartitionManifest::getSizeBytes)))
-                            .build());
-        }
-    }
-
     private BackupStore(Path path, Stream<String> names, Function<String, Optional<ByteSource>> files) {
         this.path = path;
         this.files = files;
@@ -70,6 +47,7 @@ public final class BackupStore {
                 .toList();
     }
 
+    /** @throws BackupException if the path is neither a folder of backups nor a tar file */
     public static BackupStore open(Path path) throws IOException {
         if (Files.notExists(path)) {
             throw new BackupException(path + " does not exist.");
@@ -109,16 +87,41 @@ public final class BackupStore {
 
     /** The number of the newest complete backup; 0 if there is none. */
     public int newest() {
-        return numbers.reversed().stream().filter(this::isComplete).findFirst().orElse(0);
+        return Lists.reverse(numbers).stream()
+                .filter(this::isComplete)
+                .findFirst()
+                .orElse(0);
     }
 
     /** The highest number, also of an incomplete backup; 0 if there is none. */
     public int last() {
-        return numbers.isEmpty() ? 0 : numbers.getLast();
+        return numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1);
     }
 
     /** Reads and checks the manifest of a backup; with 0, of the newest. */
-    public Backup backup(int wanted) throws IOException {
+    public Backup backup(int number) throws IOException {
+        return read(number).summary();
+    }
+
+    /** The partitions of a backup, in order; with 0, of the newest. */
+    public List<BackupPartition> partitions(int number) throws IOException {
+        return read(number).partitions();
+    }
+
+    /**
+     * The whole manifest of a backup, for display; with 0, of the newest. It is a tree of maps, lists, numbers, truth
+     * values and text, with the names of the fields of {@code BackupManifest} in the JSON of the API.
+     */
+    public Map<String, Object> manifest(int number) throws IOException {
+        return read(number).tree();
+    }
+
+    /** A backup with those that it continues; with 0, the newest. Reads all their files, to check the checksums. */
+    public BackupChain chain(int number) throws IOException {
+        return BackupChain.of(this, number);
+    }
+
+    StoredBackup read(int wanted) throws IOException {
         int number = wanted == 0 ? newest() : wanted;
         if (!isComplete(number)) {
             throw new BackupException(path + " has no complete backup" + (wanted == 0 ? "." : " " + wanted + "."));
@@ -144,17 +147,17 @@ public final class BackupStore {
         } else if (manifest.getPartitionsCount() != manifest.getSource().getPartitions()) {
             throw damaged(number, MANIFEST, "it lacks partitions");
         }
-        return new Backup(number, manifest.build());
+        return new StoredBackup(number, manifest.build());
     }
 
     /** The backup that an incremental one continues. */
-    Backup parentOf(Backup child) throws IOException {
-        Backup parent = isComplete(child.number - 1) ? backup(child.number - 1) : child;
-        if (parent.number >= child.number
-                || parent.manifest.getPartitionsCount() != child.manifest.getPartitionsCount()
-                || !parent.manifest.getId().equals(child.manifest.getParentId())) {
-            throw new BackupException(
-                    "backup " + child.number + " is incremental, and " + path + " lacks the backup that it continues.");
+    StoredBackup parentOf(StoredBackup child) throws IOException {
+        StoredBackup parent = isComplete(child.number() - 1) ? read(child.number() - 1) : child;
+        if (parent.number() >= child.number()
+                || parent.manifest().getPartitionsCount() != child.manifest().getPartitionsCount()
+                || !parent.manifest().getId().equals(child.manifest().getParentId())) {
+            throw new BackupException("backup " + child.number() + " is incremental, and " + path
+                    + " lacks the backup that it continues.");
         }
         return parent;
     }

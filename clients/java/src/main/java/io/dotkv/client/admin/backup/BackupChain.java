@@ -1,15 +1,17 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.dotkv.cli.backup.BackupStore.Backup;
+import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupRow;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.zip.ZipException;
 
 /**
@@ -18,23 +20,23 @@ import java.util.zip.ZipException;
  */
 public final class BackupChain {
     private final BackupStore store;
-    private final Backup newest;
+    private final StoredBackup newest;
     private final List<Backup> summaries;
 
     /** What a partition has. */
-    public record Contents(long rows, int largestRowBytes) {}
+    record Contents(long rows, int largestRowBytes) {}
 
-    private BackupChain(BackupStore store, Backup newest, List<Backup> summaries) {
+    private BackupChain(BackupStore store, StoredBackup newest, List<Backup> summaries) {
         this.store = store;
         this.newest = newest;
         this.summaries = summaries;
     }
 
     /** The chain that ends with a backup; with 0, with the newest. Reads all of its files once. */
-    public static BackupChain of(BackupStore store, int number) throws IOException {
-        Backup newest = store.backup(number);
+    static BackupChain of(BackupStore store, int number) throws IOException {
+        StoredBackup newest = store.read(number);
         List<Backup> summaries = new ArrayList<>();
-        for (Backup backup = newest; ; backup = store.parentOf(backup)) {
+        for (StoredBackup backup = newest; ; backup = store.parentOf(backup)) {
             check(store, backup);
             summaries.add(backup.summary());
             if (backup.manifest().getParentId().isEmpty()) {
@@ -43,7 +45,7 @@ public final class BackupChain {
         }
     }
 
-    private static void check(BackupStore store, Backup backup) throws IOException {
+    private static void check(BackupStore store, StoredBackup backup) throws IOException {
         for (int partition = 0; partition < backup.manifest().getPartitionsCount(); partition++) {
             String name = BackupStore.partitionFile(partition);
             String sha256 =
@@ -54,22 +56,46 @@ public final class BackupChain {
         }
     }
 
+    /** The backup that a restore of this chain brings back. */
     public Backup newest() {
-        return newest;
+        return summaries.get(0);
     }
 
-    /** Of all its backups, the newest first. */
-    public List<Backup> summaries() {
+    /** All its backups, the newest first. */
+    public List<Backup> backups() {
         return summaries;
     }
 
-    /** Reads a partition as a restore does, and checks that a node takes each row. */
-    public Contents verify(int partition, RowVerifier check) throws IOException {
+    BackupManifest manifest() {
+        return newest.manifest();
+    }
+
+    /**
+     * Reads all rows as a restore does, and checks their order and number.
+     *
+     * @throws BackupException if the backup is damaged
+     */
+    public void verify() throws IOException {
+        verify(RowVerifier.NONE, BackupListener.NONE);
+    }
+
+    /** The same with a further check of each row. */
+    public void verify(RowVerifier check, BackupListener listener) throws IOException {
+        int partitions = manifest().getPartitionsCount();
+        for (int partition = 0; partition < partitions; partition++) {
+            listener.partitions(partition, partitions);
+            listener.rows(verify(partition, check, key -> true).rows());
+        }
+    }
+
+    /** @param isChecked which keys the check gets */
+    Contents verify(int partition, RowVerifier check, Predicate<ByteString> isChecked) throws IOException {
         long count = 0;
         int largestBytes = 0;
         try (BackupCursor rows = rows(partition)) {
             for (BackupRow row = rows.next(); row != null; row = rows.next()) {
-                Optional<String> refusal = check.refusalOf(row);
+                Optional<String> refusal =
+                        isChecked.test(row.getKey()) ? check.refusalOf(row.toByteArray()) : Optional.empty();
                 if (refusal.isPresent()) {
                     throw damaged(partition, "it, or a file that it continues, has " + refusal.get());
                 }

@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
@@ -7,19 +7,21 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.ErrorCode;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.internal.Blocking;
+import io.dotkv.client.internal.Call;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.DescribeSourceRequest;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.backup.v1.PartitionManifest;
+import io.dotkv.proto.backup.v1.RecordBackupRequest;
 import io.dotkv.proto.security.v1.ExportPolicyRequest;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
-import io.grpc.Status;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +34,7 @@ import java.util.stream.Stream;
  * Creates a backup. Each finished partition is recorded in a small file, so that the backup can be resumed. The
  * manifest is written last and replaces these files. One thread.
  */
-public final class BackupWriter {
+final class BackupWriter {
     private static final String PROGRESS = "progress";
     private static final String STARTED = "started.json";
     private static final int PARTITIONS_AT_ONCE = 2;
@@ -41,33 +43,58 @@ public final class BackupWriter {
     private final boolean isIncremental;
     private final boolean resumes;
 
-    /**
-     * @param isIncremental whether a new backup continues the newest one, if there is one
-     * @param resumes whether an incomplete backup is finished, and not discarded
-     */
-    BackupWriter(BackupTransfer calls, boolean isIncremental, boolean resumes) {
+    BackupWriter(BackupTransfer calls, BackupOptions options) {
         this.calls = calls;
-        this.isIncremental = isIncremental;
-        this.resumes = resumes;
+        this.isIncremental = options.isIncremental();
+        this.resumes = options.resumes();
+    }
+
+    Backup to(Path path) throws IOException {
+        boolean isTar = path.toString().endsWith(".tar");
+        if (isTar && isIncremental) {
+            throw new IllegalArgumentException("an incremental backup needs a folder; a tar file gets one full backup");
+        }
+        StoredBackup backup = isTar ? toTar(path) : toFolder(path);
+        record(backup.manifest());
+        return backup.summary();
+    }
+
+    /** Tells the cluster of a complete backup. Nodes that know no such call have no metric of it either. */
+    private void record(BackupManifest manifest) {
+        RecordBackupRequest request = RecordBackupRequest.newBuilder()
+                .setClusterId(manifest.getSource().getClusterId())
+                .setStarted(manifest.getStarted())
+                .build();
+        try {
+            Blocking.await(calls.caller()
+                    .withRetry(Retry.ROUNDS)
+                    .call(Call.read(BackupServiceGrpc.getRecordBackupMethod(), request)));
+        } catch (DotKvException failure) {
+            if (failure.code() != ErrorCode.UNIMPLEMENTED) {
+                calls.listener().notRecorded(failure);
+            }
+        }
     }
 
     /** Adds a backup to a folder. */
-    public BackupStore.Backup toFolder(Path folder) throws CallFailed, IOException {
-        try (FileChannel _ = lock(folder)) {
+    @SuppressWarnings("try")
+    private StoredBackup toFolder(Path folder) throws IOException {
+        try (FolderLock unused = FolderLock.of(folder)) {
             return create(folder);
         }
     }
 
     /** Creates a backup in a folder beside a new tar file, packs it, and deletes the folder. */
-    public BackupStore.Backup toTar(Path tar) throws CallFailed, IOException {
+    @SuppressWarnings("try")
+    private StoredBackup toTar(Path tar) throws IOException {
         if (Files.exists(tar)) {
             throw new BackupException(tar + " exists. Choose another name.");
         }
         Path folder = tar.resolveSibling(tar.getFileName() + ".partial");
-        try (FileChannel _ = lock(folder);
+        try (FolderLock unused = FolderLock.of(folder);
                 PendingFile file = new PendingFile(tar)) {
             BackupStore store = BackupStore.open(folder);
-            BackupStore.Backup backup = resumes && store.isComplete(store.last()) ? store.backup(0) : create(folder);
+            StoredBackup backup = resumes && store.isComplete(store.last()) ? store.read(0) : create(folder);
             List<String> names = Stream.concat(
                             Stream.of(BackupStore.MANIFEST, BackupStore.CHECKSUM),
                             IntStream.range(0, backup.manifest().getPartitionsCount())
@@ -81,21 +108,7 @@ public final class BackupWriter {
         }
     }
 
-    private static FileChannel lock(Path folder) throws IOException {
-        if (Files.isRegularFile(folder)) {
-            throw new BackupException(folder + " is a file. Name a folder, or a new file that ends with .tar.");
-        }
-        PrivateFiles.createFolders(folder);
-        PendingFile.syncName(folder);
-        FileChannel lock = PrivateFiles.open(folder.resolve("lock"));
-        if (lock.tryLock() == null) {
-            lock.close();
-            throw new BackupException("another process is creating a backup in " + folder + ".");
-        }
-        return lock;
-    }
-
-    private BackupStore.Backup create(Path root) throws CallFailed, IOException {
+    private StoredBackup create(Path root) throws IOException {
         DescribeSourceResponse source =
                 calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
         BackupStore store = BackupStore.open(root);
@@ -116,17 +129,17 @@ public final class BackupWriter {
         PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
         PendingFile.write(folder.resolve(BackupStore.MANIFEST), json);
         delete(folder.resolve(PROGRESS));
-        return new BackupStore.Backup(number, manifest.build());
+        return new StoredBackup(number, manifest.build());
     }
 
     /** Empty if no endpoint offers it. */
-    private Optional<Policy> policy() throws CallFailed, IOException {
+    private Optional<Policy> policy() {
         try {
             return Optional.of(
                     calls.call(SecurityServiceGrpc.getExportPolicyMethod(), ExportPolicyRequest.getDefaultInstance())
                             .getPolicy());
-        } catch (CallFailed failure) {
-            if (failure.code() != Status.Code.UNIMPLEMENTED) {
+        } catch (DotKvException failure) {
+            if (failure.code() != ErrorCode.UNIMPLEMENTED) {
                 throw failure;
             }
             return Optional.empty();
@@ -141,7 +154,7 @@ public final class BackupWriter {
                 .setSource(source)
                 .setStarted(Timestamps.now());
         if (isIncremental && store.isComplete(number - 1)) {
-            BackupManifest parent = store.backup(0).manifest();
+            BackupManifest parent = store.read(0).manifest();
             requireSameCluster(parent.getSource(), source);
             manifest.setParentId(parent.getId());
         }
@@ -149,7 +162,7 @@ public final class BackupWriter {
         // First, so that a partly deleted backup is never resumed.
         Files.deleteIfExists(started);
         delete(folder);
-        PrivateFiles.createFolders(folder.resolve(PROGRESS));
+        PendingFile.createFolders(folder.resolve(PROGRESS));
         PendingFile.syncName(folder);
         PendingFile.write(started, json(manifest));
         return manifest;
@@ -166,7 +179,7 @@ public final class BackupWriter {
     }
 
     private static PartitionManifest partition(SnapshotWriter snapshots, Path folder, int partition)
-            throws CallFailed, IOException {
+            throws IOException {
         Path done = folder.resolve(PROGRESS).resolve(partition + ".json");
         Path file = folder.resolve(BackupStore.partitionFile(partition));
         PartitionManifest.Builder earlier = PartitionManifest.newBuilder();

@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -89,7 +89,7 @@ class BackupStoreTest {
         String checksum = BackupStore.checksumOf(json + "\n").strip();
         Files.writeString(backup.resolve(BackupStore.MANIFEST), json + end);
         Files.writeString(backup.resolve(BackupStore.CHECKSUM), checksum + end);
-        assertThat(BackupStore.open(folder).backup(1).manifest().getId()).isEqualTo("mine");
+        assertThat(BackupStore.open(folder).backup(1).id()).isEqualTo("mine");
 
         Files.writeString(backup.resolve(BackupStore.MANIFEST), json.replace("mine", "nine") + end);
         assertRefused(folder, "its checksum is wrong");

@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.common.io.ByteSource;
 import com.google.common.io.Closer;
@@ -54,8 +54,9 @@ final class BackupCursor implements Closeable {
     }
 
     /** Closes the open files, and returns their newest rows and deletes. Only the owner can read the new file. */
+    @SuppressWarnings("try")
     private InputStream mergeOpenFiles() throws IOException {
-        try (Closer _ = files) {
+        try (Closer unused = files) {
             files = Closer.create();
             FileChannel merged = files.register(FileChannel.open(
                     Files.createTempFile("dotkv-backup-", ".rows"),

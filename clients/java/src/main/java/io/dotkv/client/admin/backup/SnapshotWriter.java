@@ -1,10 +1,11 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Attempts;
 import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.internal.ServerStream;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.PartitionManifest;
@@ -14,11 +15,9 @@ import io.dotkv.proto.backup.v1.SnapshotEnd;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +37,12 @@ final class SnapshotWriter {
         this.parents = parents;
     }
 
-    PartitionManifest write(int partition, Path path) throws CallFailed, IOException {
+    PartitionManifest write(int partition, Path path) throws IOException {
         ReadSnapshotRequest.Builder request =
                 ReadSnapshotRequest.newBuilder().setClusterId(clusterId).setPartition(partition);
         if (parents != null) {
-            request.setSince(parents.newest()
-                    .manifest()
-                    .getPartitions(partition)
-                    .getSnapshot()
-                    .getClock());
+            request.setSince(
+                    parents.manifest().getPartitions(partition).getSnapshot().getClock());
         }
         Attempts.Attempt<Optional<PartitionManifest>, IOException> attempt = (endpoint, failures) ->
                 copy(endpoint, request.setAttempt(failures).build(), path);
@@ -68,41 +64,37 @@ final class SnapshotWriter {
                 GZIPOutputStream gzip = new GZIPOutputStream(hashed, BUFFER_BYTES)) {
             OutputStream out = new BufferedOutputStream(gzip, BUFFER_BYTES);
             DifferenceWriter difference = new DifferenceWriter(previous, out);
-            SnapshotEnd.Builder end = SnapshotEnd.newBuilder();
-            calls.client()
-                    .followAt(
-                            endpoint,
-                            BackupServiceGrpc.getReadSnapshotMethod(),
-                            request,
-                            message -> add(message, difference)
-                                    && !end.mergeFrom(message.getEnd()).hasTime());
-            if (!end.hasTime()) {
+            Optional<SnapshotEnd> end = read(endpoint, request, difference);
+            if (end.isEmpty()) {
                 return Optional.empty();
             }
             PartitionManifest.Builder manifest = difference.finish();
             out.flush();
             gzip.finish();
             file.commit();
-            return Optional.of(manifest.setSnapshot(end)
+            return Optional.of(manifest.setSnapshot(end.get())
                     .setSizeBytes(Files.size(path))
                     .setSha256(hashed.hash().toString())
                     .build());
-        } catch (UncheckedIOException e) {
-            throw Objects.requireNonNull(e.getCause());
         }
     }
 
-    private boolean add(ReadSnapshotResponse message, DifferenceWriter difference) {
-        calls.transferred(message.getRowsCount(), message.getSerializedSize());
-        try {
-            for (BackupRow row : message.getRowsList()) {
-                if (!difference.add(row)) {
-                    return false;
+    private Optional<SnapshotEnd> read(Endpoint endpoint, ReadSnapshotRequest request, DifferenceWriter difference)
+            throws CallFailed, IOException {
+        try (ServerStream<ReadSnapshotResponse> stream =
+                ServerStream.open(calls.caller(), endpoint, BackupServiceGrpc.getReadSnapshotMethod(), request)) {
+            while (true) {
+                ReadSnapshotResponse message = calls.next(stream);
+                calls.transferred(message.getRowsCount(), message.getSerializedSize());
+                for (BackupRow row : message.getRowsList()) {
+                    if (!difference.add(row)) {
+                        return Optional.empty();
+                    }
+                }
+                if (message.getEnd().hasTime()) {
+                    return Optional.of(message.getEnd());
                 }
             }
-            return true;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

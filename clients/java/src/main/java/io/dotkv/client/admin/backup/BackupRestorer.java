@@ -1,8 +1,16 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.protobuf.ByteString;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.kernel.Key;
+import io.dotkv.client.admin.security.AsyncSecurityAdmin;
+import io.dotkv.client.admin.security.PolicyRestore;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.Retry;
+import io.dotkv.client.call.UnknownOutcomeException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.internal.Blocking;
+import io.dotkv.client.internal.Messages;
+import io.dotkv.client.internal.StrictRows;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.BeginRestoreRequest;
@@ -11,9 +19,11 @@ import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.proto.backup.v1.RestoreSpec;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /** Sends the rows of a backup to a cluster, which decides what to write and records the progress. */
-public final class BackupRestorer {
+final class BackupRestorer {
     private static final int PARTITIONS_AT_ONCE = 4;
 
     /** Each partition holds a few copies of its current row. Their rows together stay below this, or one is alone. */
@@ -21,26 +31,82 @@ public final class BackupRestorer {
 
     private static final int BATCH_ROWS = 256;
     private static final int BATCH_BYTES = 1 << 20;
-    private static final ByteString RESERVED = ByteString.copyFrom(Key.RESERVED.array());
 
     private final BackupTransfer calls;
     private final BackupChain chain;
+    private final RestoreOptions options;
     private final RestoreSpec spec;
     private final RestoreRowsResponse.Builder total = RestoreRowsResponse.newBuilder();
     private int largestRowBytes;
 
-    BackupRestorer(BackupTransfer calls, BackupChain chain, RestoreSpec spec) {
+    BackupRestorer(BackupTransfer calls, BackupChain chain, RestoreOptions options) {
         this.calls = calls;
         this.chain = chain;
-        this.spec = spec;
+        this.options = options;
+        this.spec = options.spec(chain.manifest());
+    }
+
+    /** Called once. */
+    RestoreResult restore() throws IOException {
+        if (options.hasUsers()) {
+            var unused = users(AsyncSecurityAdmin::planRestore);
+        }
+        String clusterId = begin();
+        calls.listener().restoring(chain.newest(), clusterId);
+        try {
+            restoreRows(clusterId);
+            // The policy can have changed while the keys were restored.
+            return result(options.hasUsers() ? Optional.of(users(AsyncSecurityAdmin::restore)) : Optional.empty());
+        } catch (DotKvException failure) {
+            UnknownOutcomeException incomplete = new UnknownOutcomeException(
+                    failure.getMessage() + " The restore is incomplete.",
+                    failure.code(),
+                    failure.reason(),
+                    failure.endpoint().orElse(null),
+                    "");
+            incomplete.initCause(failure);
+            throw incomplete;
+        }
+    }
+
+    private PolicyRestore users(BiFunction<AsyncSecurityAdmin, Bytes, CompletionStage<PolicyRestore>> step)
+            throws BackupException {
+        if (!chain.manifest().hasPolicy()) {
+            throw new BackupException(
+                    "backup " + chain.newest().number() + " has no users and roles. Restore it without --users.");
+        }
+        try {
+            return Blocking.await(step.apply(
+                    new AsyncSecurityAdmin(calls.caller().withRetry(Retry.ROUNDS)),
+                    Messages.bytes(chain.manifest().getPolicy().toByteString())));
+        } catch (RefusedException refused) {
+            if (refused.reason().equals("WOULD_CUT_OFF")) {
+                throw new BackupException("no user was restored: " + refused.getMessage()
+                        + " Renew their certificates first, or restore without --users.");
+            }
+            throw refused;
+        }
+    }
+
+    private synchronized RestoreResult result(Optional<PolicyRestore> users) {
+        return new RestoreResult(
+                total.getWritten(),
+                total.getEqual(),
+                total.getKept(),
+                total.getExpired(),
+                total.getDoneBefore(),
+                total.getSequences(),
+                total.getSessions(),
+                users);
     }
 
     /** Checks all rows and registers the restore. Returns the id of the cluster. No key is written. */
-    public String begin(RowVerifier check) throws CallFailed, IOException {
-        RowVerifier ofSelected = row -> isSelected(row.getKey()) ? check.refusalOf(row) : Optional.empty();
+    private String begin() throws IOException {
         for (int partition = 0; partition < spec.getSource().getPartitions(); partition++) {
             largestRowBytes = Math.max(
-                    largestRowBytes, chain.verify(partition, ofSelected).largestRowBytes());
+                    largestRowBytes,
+                    chain.verify(partition, options.verifier(), this::isSelected)
+                            .largestRowBytes());
         }
         return calls.call(
                         BackupServiceGrpc.getBeginRestoreMethod(),
@@ -48,28 +114,26 @@ public final class BackupRestorer {
                 .getClusterId();
     }
 
-    /** Returns the sums of all answers. Called once. */
-    public RestoreRowsResponse restore(String clusterId) throws CallFailed, IOException {
+    private void restoreRows(String clusterId) throws IOException {
         calls.forEach(
                         spec.getSource().getPartitions(),
                         partitionsAtOnce(largestRowBytes),
                         partition -> restorePartition(clusterId, partition))
                 .forEach(skipped -> add(
                         RestoreRowsResponse.newBuilder().setDoneBefore(skipped).build()));
-        return total.build();
     }
 
     static int partitionsAtOnce(int largestRowBytes) {
-        return Math.clamp(ROW_BYTES_AT_ONCE / Math.max(1, largestRowBytes), 1, PARTITIONS_AT_ONCE);
+        return Math.max(1, Math.min(PARTITIONS_AT_ONCE, ROW_BYTES_AT_ONCE / Math.max(1, largestRowBytes)));
     }
 
     /** The node selects among the keys inside a group of strict keys. */
     private boolean isSelected(ByteString key) {
-        return key.startsWith(spec.getPrefixBytes()) || key.startsWith(RESERVED);
+        return key.startsWith(spec.getPrefixBytes()) || key.startsWith(StrictRows.RESERVED);
     }
 
     /** Returns how many rows were not sent, because an earlier run has passed them. */
-    private long restorePartition(String clusterId, int partition) throws CallFailed, IOException {
+    private long restorePartition(String clusterId, int partition) throws IOException {
         RestoreRowsRequest.Builder batch = RestoreRowsRequest.newBuilder()
                 .setRestore(spec)
                 .setClusterId(clusterId)
@@ -103,7 +167,7 @@ public final class BackupRestorer {
         return skipped;
     }
 
-    private ByteString send(RestoreRowsRequest batch) throws CallFailed, IOException {
+    private ByteString send(RestoreRowsRequest batch) {
         calls.transferred(batch.getRowsCount(), batch.getSerializedSize());
         RestoreRowsResponse answer = calls.call(BackupServiceGrpc.getRestoreRowsMethod(), batch);
         add(answer);

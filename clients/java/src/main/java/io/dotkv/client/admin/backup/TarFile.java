@@ -1,4 +1,4 @@
-package io.dotkv.cli.backup;
+package io.dotkv.client.admin.backup;
 
 import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;

@@ -1,0 +1,23 @@
+package io.dotkv.client.admin.backup;
+
+import io.dotkv.client.call.DotKvException;
+
+/** Is told how a backup, a restore or a verification goes. Several threads call it at once; it may block. */
+public interface BackupListener {
+    BackupListener NONE = new BackupListener() {};
+
+    /** So many partitions are done. */
+    default void partitions(int done, int total) {}
+
+    /** So many more rows were read or sent. */
+    default void rows(long more) {}
+
+    /** A call has failed, and is made again. */
+    default void retrying(DotKvException failure) {}
+
+    /** The backup is checked, and its first rows are about to be written into this cluster. */
+    default void restoring(Backup backup, String clusterId) {}
+
+    /** The backup is complete, but the cluster could not be told of it for its metrics. */
+    default void notRecorded(DotKvException failure) {}
+}
