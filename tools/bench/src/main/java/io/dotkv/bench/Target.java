@@ -8,7 +8,6 @@ import io.dotkv.client.keys.GetResult;
 import io.dotkv.client.strict.AsyncStrict;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The calls of a benchmark to one node. */
@@ -43,7 +42,7 @@ final class Target {
                                     each.failure().isEmpty() && each.get().isFound()));
         }
         // A key that was chosen twice is sent twice, as it is by single calls.
-        Map<String, Bytes> values = new IdentityHashMap<>();
+        IdentityHashMap<String, Bytes> values = new IdentityHashMap<>();
         group.forEach(put -> values.put(put.key(), put.value()));
         return keys.putMany(values)
                 .thenApply(results ->

@@ -27,7 +27,7 @@ public final class Stages {
         forward(
                 call.thenCompose(value -> {
                     CompletableFuture<U> second = next.apply(value);
-                    cancelling(second, result);
+                    var unused = cancelling(second, result);
                     return second;
                 }),
                 result);

@@ -39,6 +39,7 @@ class CallerTest {
     private final ScriptedNode b = new ScriptedNode("b");
 
     @AutoClose
+    @SuppressWarnings("NullAway.Init")
     private Caller caller;
 
     CallerTest() throws IOException {}

@@ -21,6 +21,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Queue;
@@ -43,12 +44,15 @@ final class ScriptedNode implements AutoCloseable {
     volatile Status answer = Status.OK;
     volatile boolean hangs;
     volatile boolean hasPipeline = true;
+
+    @SuppressWarnings("NullAway.Init")
     volatile StreamObserver<PipelineResponse> pipeline;
+
     private final Server server;
 
     ScriptedNode(String name) throws IOException {
         this.name = name;
-        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                 .addService(new Keys())
                 .addService(new Cluster())
                 .build()
