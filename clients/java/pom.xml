@@ -50,11 +50,10 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
-    <!-- Only for backups and for batches in JSON. -->
+    <!-- For backups and for batches in JSON. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>

@@ -224,6 +224,20 @@ class ArchitectureTest {
     }
 
     @Test
+    void commandsUseOnlyTheApiOfTheClient() {
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(packages("cli bench"))
+                .and()
+                .haveNameNotMatching(".*\\.Floor.*")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.dotkv.client.internal..", "io.dotkv.proto..", "io.grpc..", "com.google.protobuf..")
+                .because("what a command can do, a program must be able to do"));
+    }
+
+    @Test
     void onlyCommandsKnowPicocli() {
         check(classes()
                 .that(DescribedPredicate.describe(

@@ -9,8 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
 import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Client;
 import io.dotkv.client.internal.Renewable;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -21,8 +22,6 @@ import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
-import io.dotkv.proto.security.v1.SecurityServiceGrpc;
-import io.dotkv.proto.security.v1.WhoAmIRequest;
 import io.dotkv.replication.api.AnswerSink;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
@@ -173,10 +172,8 @@ final class RenewedCredentialsTest {
                         "--token-file=" + folder.resolve("token"),
                         "--endpoint=127.0.0.1:" + node.port(),
                         "--timeout=60s");
-        try (Client client = options.openClient()) {
-            Callable<String> caller =
-                    () -> client.repeat(SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
-                            .getCaller();
+        try (DotKv db = options.open().withRetry(Retry.ROUNDS)) {
+            Callable<String> caller = () -> db.admin().security().whoAmI().name();
             assertThat(caller.call()).isEqualTo("user web");
             String second = newTokenFile();
             revoke(first);

@@ -2,14 +2,13 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cli.api.Connection;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Credentials;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Client;
-import io.dotkv.client.internal.RetryDecision;
 import io.dotkv.launcher.Run;
-import io.dotkv.proto.replication.v1.PutRequest;
-import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,13 +39,13 @@ final class SecuredClusterTest {
     private final RunningCluster cluster = new RunningCluster("--partitions", "16");
 
     private final AtomicInteger written = new AtomicInteger();
-    private final Queue<CallFailed> failures = new ConcurrentLinkedQueue<>();
+    private final Queue<DotKvException> failures = new ConcurrentLinkedQueue<>();
 
     @Test
     void securityIsEnabledAndCertificatesAreRotatedWithoutAStop() throws Exception {
         try (TestCredentials files = new TestCredentials(folder)) {
             String asNode = " -t 30s --certs ~/n1 -e " + cluster.node(1).endpoint();
-            underLoad(ChannelSecurity.NONE, () -> restartWithCertificates(files, asNode));
+            underLoad(Credentials.NONE, () -> restartWithCertificates(files, asNode));
             assertThat(files.run(0, "cluster status" + asNode).out())
                     .contains("INSECURE: everybody who reaches n1, n2, n3");
             files.run(6, "user create stranger -e " + cluster.node(1).endpoint());
@@ -53,7 +53,7 @@ final class SecuredClusterTest {
             files.run(0, "role grant app read-write app/" + asNode);
             String token = files.run(0, "token create app" + asNode).out().strip();
             int duringRestarts = failures.size();
-            underLoad(files.of("ca", token), () -> {
+            underLoad(files.credentials("ca", token), () -> {
                 files.run(0, "security enable" + asNode);
                 Calls.await(
                         PATIENCE,
@@ -62,8 +62,8 @@ final class SecuredClusterTest {
             });
             System.out.println("enabled: " + written + " writes, " + (failures.size() - duringRestarts) + " retried");
             assertThat(failures)
-                    .allMatch(failure -> failure.verdict() == RetryDecision.NOT_APPLIED
-                            || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME);
+                    .allMatch(failure -> Set.of(ExitCode.UNAVAILABLE, ExitCode.UNKNOWN_OUTCOME)
+                            .contains(ExitCode.of(failure)));
 
             // It still has --insecure among its options.
             cluster.node(3).kill();
@@ -77,7 +77,7 @@ final class SecuredClusterTest {
             });
             failures.clear();
             String connected = files.serial("n3");
-            underLoad(files.of("ca", token), () -> rotate(files, asNode));
+            underLoad(files.credentials("ca", token), () -> rotate(files, asNode));
             assertThat(failures).isEmpty();
             assertThat(files.run(0, "count --prefix app/ -o raw" + asNode).out().strip())
                     .isEqualTo(written.toString());
@@ -159,23 +159,19 @@ final class SecuredClusterTest {
     }
 
     /** Writes through all nodes in turn, before, during and after the steps. */
-    private void underLoad(ChannelSecurity credentials, Steps steps) throws Exception {
+    private void underLoad(Credentials credentials, Steps steps) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
-        List<Client> clients = cluster.nodes().stream()
-                .map(node -> new Client(List.of(Endpoint.parse(node.endpoint())), Duration.ofSeconds(20), credentials))
+        List<DotKv> clients = cluster.nodes().stream()
+                .map(node -> Connection.to(
+                                List.of(Endpoint.parse(node.endpoint())), Duration.ofSeconds(20), credentials)
+                        .build())
                 .toList();
         Thread writer = Thread.ofPlatform().start(() -> {
             for (int turn = 0; !isOver.get(); turn++) {
                 try {
-                    clients.get(turn % 3)
-                            .write(
-                                    ReplicationServiceGrpc.getPutMethod(),
-                                    PutRequest.newBuilder()
-                                            .setKey("app/" + written)
-                                            .setValue("v")
-                                            .build());
+                    clients.get(turn % 3).keys().put("app/" + written, "v");
                     written.incrementAndGet();
-                } catch (CallFailed failure) {
+                } catch (DotKvException failure) {
                     failures.add(failure);
                 }
                 LockSupport.parkNanos(5_000_000);
@@ -188,7 +184,7 @@ final class SecuredClusterTest {
         } finally {
             isOver.set(true);
             writer.join();
-            clients.forEach(Client::close);
+            clients.forEach(DotKv::close);
         }
     }
 

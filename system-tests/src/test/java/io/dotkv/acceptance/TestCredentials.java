@@ -2,6 +2,7 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
@@ -51,6 +52,10 @@ final class TestCredentials implements AutoCloseable {
 
     ChannelSecurity of(String name, String token) throws IOException {
         return ChannelSecurity.of(CertificateFolder.read(folder.resolve(name)), token);
+    }
+
+    Credentials credentials(String name, String token) {
+        return Credentials.certificates(folder.resolve(name)).withToken(token);
     }
 
     Channel channel(RunningNode node, ChannelSecurity credentials) {

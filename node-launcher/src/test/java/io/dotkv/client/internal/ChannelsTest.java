@@ -3,8 +3,12 @@ package io.dotkv.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.process.Readiness;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Credentials;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.kernel.testkit.Until;
 import io.grpc.Context;
 import io.grpc.Server;
@@ -55,12 +59,13 @@ class ChannelsTest {
         server.shutdownNow();
     }
 
-    private static Client clientOf(int port) {
-        return new Client(List.of(new Endpoint("127.0.0.1", port)), Duration.ofMinutes(1), ChannelSecurity.NONE);
+    private static DotKv clientOf(int port) {
+        return Connection.open(
+                Connection.to(List.of(new Endpoint("127.0.0.1", port)), Duration.ofMinutes(1), Credentials.NONE));
     }
 
-    private static void check(Client client) throws CallFailed {
-        var _ = client.read(HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance());
+    private static void check(DotKv client) {
+        var _ = client.admin().node(client.endpoints().getFirst()).health();
     }
 
     /** With gRPC's own pauses, the twentieth attempt would come after twenty minutes. */
@@ -68,7 +73,7 @@ class ChannelsTest {
     void callsTryToConnectHoweverOftenThatHasFailed() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         try (ServerSocket hangingUp = new ServerSocket(0, 1, LOOPBACK);
-                Client client = clientOf(hangingUp.getLocalPort())) {
+                DotKv client = clientOf(hangingUp.getLocalPort())) {
             Thread.ofPlatform().daemon().start(() -> {
                 try {
                     while (true) {
@@ -80,7 +85,7 @@ class ChannelsTest {
                 }
             });
             Until.isTrue("twenty attempts", () -> {
-                assertThatThrownBy(() -> check(client)).isInstanceOf(CallFailed.class);
+                assertThatThrownBy(() -> check(client)).isInstanceOf(NotAppliedException.class);
                 return attempts.get() >= 20;
             });
         }
@@ -113,10 +118,10 @@ class ChannelsTest {
     static final class FirstCall {
         private FirstCall() {}
 
-        public static void main(String[] port) throws CallFailed {
+        public static void main(String[] port) {
             ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
             long atStart = classes.getTotalLoadedClassCount();
-            try (Client client = clientOf(Integer.parseInt(port[0]))) {
+            try (DotKv client = clientOf(Integer.parseInt(port[0]))) {
                 long before = classes.getTotalLoadedClassCount();
                 check(client);
                 long inCall = classes.getTotalLoadedClassCount() - before;

@@ -14,8 +14,6 @@ import io.dotkv.cli.option.WriteOptions;
 import io.dotkv.client.admin.backup.BackupException;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.UnknownOutcomeException;
-import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.RetryDecision;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
@@ -126,12 +124,6 @@ final class Failures implements IExecutionExceptionHandler {
     @Override
     public int handleExecutionException(Exception thrown, CommandLine command, ParseResult parsed) {
         return switch (thrown) {
-            case CallFailed failure -> {
-                // Commands always send bytes; the person knows a value, not a field of a message.
-                String sentence = failure.sentence().replace(": raw_value has ", ": the value has ");
-                String outcome = failure.verdict() == RetryDecision.UNKNOWN_OUTCOME ? UNKNOWN : NOT_APPLIED;
-                yield tell(command, ExitCode.of(failure.verdict()), failure.reason(), outcome, sentence);
-            }
             case DotKvException failure -> {
                 // Commands always send bytes; the person knows a value, not a field of a message.
                 String sentence = String.valueOf(failure.getMessage()).replace(": raw_value has ", ": the value has ");

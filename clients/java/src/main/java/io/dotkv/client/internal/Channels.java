@@ -107,7 +107,7 @@ public final class Channels implements AutoCloseable {
     }
 
     /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */
-    public static void quietLogs() {
+    static void quietLogs() {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         TRANSPORT.forEach(logger -> logger.setLevel(Level.SEVERE));
     }

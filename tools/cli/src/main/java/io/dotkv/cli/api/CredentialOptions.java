@@ -3,8 +3,6 @@ package io.dotkv.cli.api;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.call.Credentials;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Renewable;
 import io.dotkv.net.PemReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,24 +105,5 @@ public final class CredentialOptions {
         return tokenFile != null && Files.isRegularFile(tokenFile)
                 ? tls.withTokenFile(tokenFile)
                 : tls.withToken(first);
-    }
-
-    /** The same for the transport; a usage error if the files are not valid now. */
-    public ChannelSecurity read() {
-        String first = token();
-        refuse(
-                certs == null && !first.isEmpty(),
-                "a token is sent over TLS only; add --certs with the folder of ca.crt");
-        Path file = tokenFile;
-        // A pipe can be read only once.
-        Renewable<String> followed = file != null && Files.isRegularFile(file)
-                ? new Renewable<>(first, _ -> tokenIn(file))
-                : Renewable.fixed(first);
-        io.dotkv.client.internal.Channels.quietLogs();
-        try {
-            return certs == null ? ChannelSecurity.NONE : ChannelSecurity.following(certs, followed);
-        } catch (IOException e) {
-            throw new UsageException("--certs: " + e.getMessage());
-        }
     }
 }

@@ -1,8 +1,6 @@
 package io.dotkv.cli.api;
 
-import com.google.protobuf.Timestamp;
 import io.dotkv.client.data.Bytes;
-import io.dotkv.client.internal.Times;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -46,10 +44,6 @@ public final class DisplayText {
 
     public static String time(Instant time) {
         return time.truncatedTo(ChronoUnit.MILLIS).toString();
-    }
-
-    public static String time(Timestamp time) {
-        return time(Times.instant(time));
     }
 
     public static String count(long number, String one, String many) {

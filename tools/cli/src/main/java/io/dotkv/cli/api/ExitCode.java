@@ -4,7 +4,6 @@ import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
-import io.dotkv.client.internal.RetryDecision;
 
 /** The exit codes of commands. The numbers are part of the interface and do not change. */
 public final class ExitCode {
@@ -93,15 +92,6 @@ public final class ExitCode {
             case RefusedException _ -> REFUSED;
             case NotAppliedException notApplied -> notApplied.isInternal() ? INTERNAL : UNAVAILABLE;
             case UnknownOutcomeException _ -> UNKNOWN_OUTCOME;
-        };
-    }
-
-    public static int of(RetryDecision verdict) {
-        return switch (verdict) {
-            case NOT_APPLIED -> UNAVAILABLE;
-            case UNKNOWN_OUTCOME -> UNKNOWN_OUTCOME;
-            case REFUSED -> REFUSED;
-            case INTERNAL -> INTERNAL;
         };
     }
 }

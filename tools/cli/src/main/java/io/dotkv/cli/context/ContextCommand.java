@@ -50,7 +50,7 @@ public final class ContextCommand extends GroupCommand {
                 "2:usage: invalid command line, or no such context",
                 ExitCode.LINE_INTERNAL
             })
-    private abstract static class StoreCommand extends ConsoleCommand {
+    public abstract static class StoreCommand extends ConsoleCommand {
         @Override
         public final Integer call() throws IOException {
             run(new ContextStore(console));

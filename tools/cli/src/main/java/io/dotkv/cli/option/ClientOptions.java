@@ -4,8 +4,6 @@ import io.dotkv.cli.api.CredentialOptions;
 import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.internal.ChannelSecurity;
-import io.dotkv.client.internal.Client;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -32,25 +30,12 @@ public final class ClientOptions {
         return endpoint.all();
     }
 
-    public Client openClient() {
-        return new Client(endpoint.all(), timeout, credentials().read());
-    }
-
-    public Client openClientOne(Endpoint only) {
-        return new Client(List.of(only), timeout, credentials().read());
-    }
-
     public Endpoint only(String why) {
         return endpoint.only(why);
     }
 
     public Duration timeout() {
         return timeout;
-    }
-
-    /** A client with other credentials than those of the options. */
-    public Client openClientWith(ChannelSecurity other) {
-        return new Client(endpoint.all(), timeout, other);
     }
 
     public CredentialOptions credentials() {

@@ -1,6 +1,5 @@
 package io.dotkv.cli.option;
 
-import com.google.protobuf.ByteString;
 import picocli.CommandLine.Option;
 
 /** The option for a key prefix. */
@@ -10,9 +9,5 @@ public final class PrefixOption {
 
     public String text() {
         return prefix;
-    }
-
-    public ByteString bytes() {
-        return ByteString.copyFromUtf8(prefix);
     }
 }
