@@ -72,9 +72,11 @@ final class PodVolume {
     }
 
     private void clear(DepartedMember gone, ClusterState state) throws IOException {
+        // A state without the member proves nothing: a forced leave can take it out of partitions that only it had.
         boolean isHandedOver = gone.how() == DepartedMember.How.LEFT
-                && !state.layout().isHolder(gone.number())
-                && state.member(gone.node()).stream().allMatch(state::isFreeToLeave);
+                && state.member(gone.node())
+                        .filter(member -> member.instance().equals(gone.instance()) && state.isFreeToLeave(member))
+                        .isPresent();
         if (isHandedOver) {
             // A crash must not leave a part of a data folder under its name.
             Files.move(data, handedOver, StandardCopyOption.ATOMIC_MOVE);
@@ -83,7 +85,7 @@ final class PodVolume {
         } else {
             Path kept = Files.move(data, beside("departed-" + gone.instance()), StandardCopyOption.ATOMIC_MOVE);
             LOG.warn(
-                    "Node {} is no member any more, and may not have handed its data over. The data is kept in {}.",
+                    "Node {} is no member any more, and its folder does not show that all was handed over. The data is kept in {}.",
                     gone.node(),
                     kept);
         }

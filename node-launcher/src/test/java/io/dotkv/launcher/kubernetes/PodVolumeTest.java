@@ -63,10 +63,15 @@ class PodVolumeTest {
 
     @Test
     void whatWasHandedOverIsDeleted() throws IOException {
-        volume(departed(free, 3, LEFT)).clearIfDeparted();
-        assertThat(root).isEmptyDirectory();
         volume(free).clearIfRefused(refusal(LEFT));
         assertThat(root).isEmptyDirectory();
+    }
+
+    /** With one replica, a forced leave ends in the same state as a hand-over. */
+    @Test
+    void aFolderThatKnowsOnlyOfItsDepartureIsKept() throws IOException {
+        volume(departed(free, 3, LEFT)).clearIfDeparted();
+        assertKeptAside();
     }
 
     @Test

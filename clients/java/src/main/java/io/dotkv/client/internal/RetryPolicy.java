@@ -47,7 +47,8 @@ public enum RetryPolicy {
     public boolean passesOver(CallFailed failure) {
         return switch (this) {
             case ONCE, UNTIL_KNOWN, WHILE_NOT_APPLIED -> failure.mayGoElsewhere();
-            case FAIL_OVER -> failure.mayGoElsewhere() || repeats(failure);
+            case FAIL_OVER ->
+                failure.mayGoElsewhere() || repeats(failure) || failure.verdict() == RetryDecision.INTERNAL;
             // What did not fit beside the answers to other keys can fit without them.
             case BATCH -> failure.mayGoElsewhere() || failure.reason().equals("ANSWER_TOO_LARGE");
             case BATCH_UNTIL_KNOWN -> BATCH.passesOver(failure) || failure.verdict() == RetryDecision.UNKNOWN_OUTCOME;

@@ -31,6 +31,9 @@ final class RunningCall<T> implements Caller.Attempt {
 
     private static final long SHORT_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Nodes remember a request id for 20 minutes. Later, the retry of a write that was applied would be another. */
+    private static final long SAME_WRITE_NANOS = TimeUnit.MINUTES.toNanos(15);
+
     final CompletableFuture<T> result = new CompletableFuture<>();
     final long sizeBytes;
     private final long startNanos = System.nanoTime();
@@ -45,6 +48,8 @@ final class RunningCall<T> implements Caller.Attempt {
     private @Nullable CallFailed lastFailure;
     private int index;
     private int timeouts;
+    private long attemptNanos;
+    private long certainUntilNanos;
 
     RunningCall(Caller caller, RetryPolicy policy, Duration patience, Call<?, ?> like, Caller.Step<T> step) {
         this.caller = caller;
@@ -79,6 +84,7 @@ final class RunningCall<T> implements Caller.Attempt {
             return;
         }
         index = endpoints.indexOf(attempts().next());
+        attemptNanos = System.nanoTime();
         try {
             attempt = step.make(this);
         } catch (RuntimeException unexpected) {
@@ -103,7 +109,13 @@ final class RunningCall<T> implements Caller.Attempt {
         lastFailure = failure;
         timeouts += failure.code() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
         caller.transport().nodes().failed(failure);
-        Optional<Duration> pause = attempts().failed(failure, System.nanoTime());
+        long now = System.nanoTime();
+        if (!attempts().wasEverUnknown()) {
+            certainUntilNanos = attemptNanos;
+        }
+        Optional<Duration> pause = attempts()
+                .failed(failure, now)
+                .filter(next -> !attempts().wasEverUnknown() || now - certainUntilNanos < SAME_WRITE_NANOS);
         if (pause.isEmpty() || (caller.retry() == Retry.FAIL_OVER && !hasTimeAfter(pause.get()))) {
             result.completeExceptionally(attempts().failure().toException(like.requestId()));
             return;

@@ -35,7 +35,7 @@ final class LoggerNames {
         return LoggerNames.class.getResource("/" + (OWN + "." + name).replace('.', '/') + ".class") != null;
     }
 
-    /** No two classes have the same simple name. */
+    /** A simple name is at most one class of the node, and one of the client. */
     private static List<String> movedClass(String name) throws IOException {
         return ClassPath.from(LoggerNames.class.getClassLoader()).getTopLevelClassesRecursive(OWN).stream()
                 .filter(type -> name.endsWith("." + type.getSimpleName()))

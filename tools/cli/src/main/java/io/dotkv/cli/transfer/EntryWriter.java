@@ -2,12 +2,14 @@ package io.dotkv.cli.transfer;
 
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.AsyncKeys;
 import io.dotkv.client.keys.PutOptions;
 import io.dotkv.client.strict.AsyncStrict;
 import io.dotkv.client.strict.StrictOptions;
+import io.dotkv.client.strict.StrictResult;
 import io.dotkv.client.types.AsyncTypes;
 import io.dotkv.client.types.UpdateOptions;
 import java.time.Duration;
@@ -24,12 +26,17 @@ import java.util.stream.IntStream;
  * side by side; the oldest first, so that the order is kept. Data types are read, and what differs is changed.
  */
 final class EntryWriter {
+    /** A write that fails after so long has run out of time, and was not refused. */
+    private static final Duration LONG_TRY = Duration.ofSeconds(30);
+
+    private final Duration patience;
     private final AsyncKeys<Bytes, Bytes> keys;
 
     private final AsyncTypes<Bytes, Bytes> types;
     private final AsyncStrict<Bytes> strict;
 
-    EntryWriter(DotKv db, Consistency level) {
+    EntryWriter(DotKv db, Consistency level, Duration patience) {
+        this.patience = patience;
         // In a session, a value replaces an earlier one of its key also if another replica coordinates it.
         this.keys = db.keys(Codec.binary(), Codec.binary())
                 .withConsistency(level)
@@ -51,6 +58,22 @@ final class EntryWriter {
 
     /** A strict key takes only a time to live. */
     CompletionStage<?> writeStrict(DumpEntry entry) {
+        return writeStrict(entry, System.nanoTime());
+    }
+
+    /** The client retries a strict write for less than a minute. One that was not applied can begin again. */
+    private CompletionStage<StrictResult<Bytes>> writeStrict(DumpEntry entry, long startNanos) {
+        long beganNanos = System.nanoTime();
+        return putStrict(entry).exceptionallyCompose(thrown -> {
+            long now = System.nanoTime();
+            boolean goesOn = thrown.getCause() instanceof NotAppliedException
+                    && now - beganNanos > LONG_TRY.toNanos()
+                    && Duration.ofNanos(now - startNanos).plus(LONG_TRY).compareTo(patience) < 0;
+            return goesOn ? writeStrict(entry, startNanos) : CompletableFuture.failedFuture(thrown);
+        });
+    }
+
+    private CompletionStage<StrictResult<Bytes>> putStrict(DumpEntry entry) {
         StrictOptions options = entry.expiryOfValue(0)
                 .map(time -> Duration.ofMillis(Math.max(1, time.toEpochMilli() - System.currentTimeMillis())))
                 .map(StrictOptions.DEFAULT::withTtl)
@@ -73,7 +96,8 @@ final class EntryWriter {
                         oldestFirst,
                         position -> put(entry, position, PutOptions.DEFAULT.withContext(before.context()))))
                 // The context of the last put does not cover the other values, which a later entry must replace.
-                .thenCompose(_ -> keys.get(entry.key()));
+                // The entry is written, whatever becomes of this read.
+                .thenCompose(_ -> keys.get(entry.key()).handle((_, _) -> entry));
     }
 
     private CompletionStage<?> changeTypes(DumpEntry entry) {

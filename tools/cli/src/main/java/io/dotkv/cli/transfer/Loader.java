@@ -49,7 +49,7 @@ final class Loader {
     Loader(LoadSettings settings, DotKv db, ProgressLine watcher) {
         this.settings = settings;
         this.db = db;
-        this.writer = new EntryWriter(db, settings.consistency());
+        this.writer = new EntryWriter(db, settings.consistency(), settings.patience());
         this.watcher = watcher;
     }
 
