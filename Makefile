@@ -103,6 +103,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	.ci/python-check --long
 	$(MAKE) dist && { .ci/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
 	.ci/reproducible-check
+	.ci/artifacts-check || [ $$? = 77 ]
 	.ci/package-check || [ $$? = 77 ]
 	.ci/container-check --from-source || [ $$? = 77 ]
 
