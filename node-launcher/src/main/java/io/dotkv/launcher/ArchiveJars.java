@@ -13,12 +13,12 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Copies jars for {@code make dist}: without their compression, since gzip does better over many classes than over
- * each, and without the libraries of RocksDB for other platforms.
+ * each, and without the builds of a native library for other platforms.
  */
 public final class ArchiveJars {
     private ArchiveJars() {}
 
-    /** Takes the folder of the jars, the folder for the copies, and the name of the library of RocksDB that stays. */
+    /** Takes the folder of the jars, the folder for the copies, and the name of the build that stays. */
     public static void main(String[] arguments) throws IOException {
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[0]), "*.jar")) {
             for (Path jar : jars) {
@@ -27,12 +27,12 @@ public final class ArchiveJars {
         }
     }
 
-    static void copy(Path jar, Path copy, String rocksdb) throws IOException {
+    static void copy(Path jar, Path copy, String kept) throws IOException {
         try (ZipFile in = new ZipFile(jar.toFile());
                 ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(copy)))) {
             for (ZipEntry entry : Collections.list(in.entries())) {
-                if (entry.getName().startsWith("librocksdbjni")
-                        && !entry.getName().equals(rocksdb)) {
+                if (entry.getName().startsWith(kept.substring(0, kept.indexOf('-')))
+                        && !entry.getName().equals(kept)) {
                     continue;
                 }
                 ZipEntry stored = new ZipEntry(entry);

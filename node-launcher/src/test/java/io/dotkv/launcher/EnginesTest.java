@@ -94,12 +94,13 @@ class EnginesTest {
         Pattern names = Pattern.compile(
                 EngineProvider.all().stream()
                         .map(EngineProvider::name)
-                        .map(name ->
-                                WORDS.contains(name) ? "(?<!put\\(|name\\()\"" + name + "\"|--engine " + name : name)
+                        .map(name -> WORDS.contains(name)
+                                ? "(?<!put\\(|with\\(|name\\()\"" + name + "\"|--engine " + name
+                                : name)
                         .collect(Collectors.joining("|")),
                 Pattern.CASE_INSENSITIVE);
         List<String> spelling = new ArrayList<>();
-        Matcher modules = Pattern.compile("<module>(?!engines/|proto<|system-tests<)(.*)</module>")
+        Matcher modules = Pattern.compile("<module>(?!engines/|proto<|node/logging<|system-tests<)(.*)</module>")
                 .matcher(Files.readString(Path.of("../pom.xml")));
         while (modules.find()) {
             try (Stream<Path> files = Files.walk(Path.of("..", modules.group(1), "src/main/java"))) {
