@@ -48,8 +48,11 @@ public final class ManPages {
 
     private String page() {
         String name = command.qualifiedName("-");
-        lines.add(".TH \"%s\" 1 \"\" \"%s\" \"DotKV Manual\""
-                .formatted(escaped(name.toUpperCase(Locale.ROOT)), ProgramVersion.release()));
+        lines.add(String.format(
+                Locale.ROOT,
+                ".TH \"%s\" 1 \"\" \"%s\" \"DotKV Manual\"",
+                escaped(name.toUpperCase(Locale.ROOT)),
+                ProgramVersion.release()));
         lines.add(".nh\n.ad l");
         section("NAME", Stream.of(escaped(name + " - " + summary(command))));
         section("SYNOPSIS", Stream.of(escaped(synopsis())));
@@ -95,7 +98,10 @@ public final class ManPages {
 
     /** The first sentence of the description. */
     private static String summary(CommandSpec command) {
-        return formatted(command.usageMessage().description())
+        return Stream.concat(
+                        formatted(command.usageMessage().description()),
+                        formatted(command.usageMessage().header()))
+                .filter(line -> !line.isBlank())
                 .findFirst()
                 .orElse("")
                 .replaceFirst("\\.( .*)?$", "");
@@ -117,7 +123,7 @@ public final class ManPages {
     }
 
     private static String item(String label, String roff) {
-        return ".TP\n\\fB" + escaped(label) + "\\fR\n" + roff;
+        return ".TP\n\\fB" + escaped(label) + "\\fR\n" + (roff.isEmpty() ? "\\&" : roff);
     }
 
     private static Stream<String> prose(String[] formats) {
@@ -149,7 +155,8 @@ public final class ManPages {
             case '`' -> "\\(ga";
             case '^' -> "\\(ha";
             case '~' -> "\\(ti";
-            default -> character < 128 ? Character.toString(character) : "\\[u%04X]".formatted(character);
+            default ->
+                character < 128 ? Character.toString(character) : String.format(Locale.ROOT, "\\[u%04X]", character);
         };
     }
 }

@@ -16,6 +16,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
 import java.text.DecimalFormat;
 import java.text.NumberFormat;
 import java.time.format.DateTimeFormatter;
@@ -62,7 +63,9 @@ class DefaultLocaleTest {
     private static boolean goesByTheMachine(CodeUnitAccessTarget target) {
         Set<String> given = Set.copyOf(
                 target.getRawParameterTypes().stream().map(JavaClass::getName).toList());
-        if (given.contains(Locale.class.getName()) || given.contains(Charset.class.getName())) {
+        if (given.contains(Locale.class.getName())
+                || given.contains(Charset.class.getName())
+                || given.contains(CharsetDecoder.class.getName())) {
             return false;
         }
         String name = target.getName();

@@ -72,7 +72,7 @@ class ProcessArgumentsTest {
     void aNodeTakesItsOptionsFromFiles() throws Exception {
         Files.writeString(folder.resolve("options"), "--nope");
         assertEnds(2, "LC_ALL=C", "$DOTKV node @options");
-        assertThat(said()).startsWith("dotkv: there is no option --nope");
+        assertThat(said()).startsWith("dotkv: line 1 of options: there is no option --nope");
     }
 
     private void assertEnds(int exitCode, String locale, String line) throws Exception {

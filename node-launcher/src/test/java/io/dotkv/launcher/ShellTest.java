@@ -32,7 +32,7 @@ class ShellTest extends RealNodeTest {
     void commandsRunInOrderAndTheLastGivesTheExitCode() {
         String script =
                 "\ufeff# stock\r\nput 'a b' \"x\r\ny\" \\\r\n c 1\r\n\r\nget none\ndotkv get 'a b' -o raw\nget none\n\n";
-        assertThat(shell(1, script, "").out()).endsWith("\nx\ny");
+        assertThat(shell(1, script, "").out()).containsSubsequence("stored", "none", "\nx\ny", "none");
         assertThat(SharedNode.keys()).hasSize(2);
     }
 

@@ -130,7 +130,9 @@ public final class DotKv implements AutoCloseable {
         return new DotKv(caller.withTimeout(timeout), isBorrowed);
     }
 
-    /** The same client with a fixed timeout for each attempt of a call, in place of a share of the call's. */
+    /**
+     * The same client with a fixed timeout for each attempt. That of the call then only says how long attempts begin.
+     */
     public DotKv withAttemptTimeout(Duration timeout) {
         return new DotKv(caller.withAttemptTimeout(timeout), isBorrowed);
     }

@@ -192,7 +192,7 @@ final class RunningCall<T> implements Caller.Attempt {
     private long timeoutNanos(Call<?, ?> call) {
         long left = Math.max(1, leftNanos());
         if (!caller.attemptTimeout().isZero()) {
-            return Math.min(left, caller.attemptTimeout().toNanos());
+            return caller.attemptTimeout().toNanos();
         }
         if (policy.takesTurns() || isInRounds(call) || endpoints.size() == 1) {
             return left;

@@ -13,7 +13,7 @@ import java.util.SortedMap;
  * @param settings the options that should be equal on all nodes, by their names on the command line
  * @param boot the number of this start. It is 0 until the cluster has agreed on it; the node coordinates no writes
  *     then.
- * @param engine the storage engine, such as {@code rocksdb}
+ * @param engine the name of the storage engine
  * @param durability {@code sync} or {@code periodic}
  * @param contents what it holds
  * @param siblings how often keys got concurrent values
