@@ -8,6 +8,7 @@ import io.dotkv.cli.context.ContextStore;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalInt;
@@ -18,6 +19,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.NonBlockingInputStream;
 
 /** Runs the commands that a person types. */
 final class Prompt {
@@ -116,6 +118,8 @@ final class Prompt {
 
     /** What is typed while one command runs, up to Ctrl-D. To close it leaves the terminal open. */
     private static final class Typed extends InputStream {
+        private static final int CTRL_D = 4;
+
         private final InputStream terminal;
         private boolean isEnded;
 
@@ -125,8 +129,21 @@ final class Prompt {
 
         @Override
         public int read() throws IOException {
-            int next = isEnded ? -1 : terminal.read();
-            isEnded = next < 0;
+            int next = isEnded ? -1 : next();
+            // What was typed ahead, while the line was still edited, has Ctrl-D as a character.
+            isEnded = next < 0 || next == CTRL_D;
+            return isEnded ? -1 : next;
+        }
+
+        /** A read without a timeout would not notice Ctrl-C. */
+        private int next() throws IOException {
+            int next = NonBlockingInputStream.READ_EXPIRED;
+            while (next == NonBlockingInputStream.READ_EXPIRED) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw new InterruptedIOException("the input was interrupted");
+                }
+                next = terminal instanceof NonBlockingInputStream timed ? timed.read(100) : terminal.read();
+            }
             return next;
         }
 
