@@ -70,9 +70,9 @@ class CrowdedNodeTest {
     @Test
     void aProcessThatMayOpenTooFewFilesSaysSoAndEnds(@TempDir Path folder) {
         try (RunningNode node = new RunningNode("n1", RunningNode.freePort(), folder)) {
-            node.startWithFiles(100);
+            node.startWithFiles(160);
             Calls.await("the node ends", () -> !node.isAlive());
-            assertThat(node.logTail()).contains("the process may open only 100 files, and needs 192. Raise ulimit -n");
+            assertThat(node.logTail()).contains("the process may open only 160 files, and needs 192. Raise ulimit -n");
         }
     }
 }
