@@ -63,8 +63,8 @@ public final class BackupAdmin {
     /**
      * Checks a backup, and writes it into a cluster of any size whose replicas are all up.
      *
-     * @throws UnknownOutcomeException if some keys may be restored. Its cause is the failure, and the same call
-     *     continues the restore
+     * @throws io.dotkv.client.call.UnknownOutcomeException if some keys may be restored. Its cause is the failure, and
+     *     the same call continues the restore
      */
     public RestoreResult restore(BackupChain chain, RestoreOptions options) throws IOException {
         return new BackupRestorer(async.transfer(), chain, options).restore();
