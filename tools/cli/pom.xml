@@ -21,14 +21,6 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>wire</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
       <artifactId>tls</artifactId>
     </dependency>
     <dependency>
@@ -46,14 +38,6 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

@@ -125,6 +125,11 @@ public final class DotKv implements AutoCloseable {
         return new DotKv(caller.intercepted(node -> TraceStart.at(node, sampler)), isBorrowed);
     }
 
+    /** The timeout of each call. */
+    public Duration timeout() {
+        return caller.timeout();
+    }
+
     /** The same client with another timeout for each call. */
     public DotKv withTimeout(Duration timeout) {
         return new DotKv(caller.withTimeout(timeout), isBorrowed);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.proto.feed.v1.Change;
 import io.dotkv.proto.feed.v1.CommitRequest;
@@ -126,6 +127,17 @@ class WatchTest {
         assertThat(second.request)
                 .isEqualTo(first.request.toBuilder().setToken("one").build());
         assertThat(told).containsExactly("k1", "k2", "break", "k3");
+    }
+
+    @Test
+    void aWatchWithAnEndGivesUpWhenTheNodesStayAway() throws Exception {
+        Feeds<String, String> feeds = db.withTimeout(Duration.ofSeconds(2)).feeds();
+        CompletableFuture<Void> done = feeds.async()
+                .history("k")
+                .thenCompose(watch -> watch.forEach(_ -> stop()))
+                .toCompletableFuture();
+        opened.take().send("one", "k");
+        assertThatThrownBy(done::get).hasCauseInstanceOf(NotAppliedException.class);
     }
 
     @Test

@@ -57,6 +57,28 @@ class KeysTest {
     }
 
     @Test
+    void anUpdateKeepsTheExpiryUnlessASiblingHasNone() {
+        keys.put("k", "v", PutOptions.DEFAULT.withTtl(Duration.ofHours(1)));
+        Instant end = keys.get("k").stored().getFirst().expiresAt().orElseThrow();
+        keys.update("k", _ -> "w");
+        GetResult<String> updated = keys.get("k");
+        assertThat(updated.stored().getFirst().expiresAt()).contains(end);
+
+        keys.put("k", "short", PutOptions.DEFAULT.withContext(updated.context()).withExpiresAt(end));
+        keys.put("k", "lasting", updated.context());
+        keys.update("k", _ -> "x");
+        assertThat(keys.get("k").stored().getFirst().expiresAt()).isEmpty();
+    }
+
+    @Test
+    void anUpdateOfJsonKeepsTheNumbersThatItDoesNotChange() {
+        String json = "{\"id\":9007199254740993,\"n\":3}";
+        keys.put("k", json);
+        db.keys(Codec.json(Object.class)).update("k", List::getFirst);
+        assertThat(keys.get("k").values()).containsExactly(json);
+    }
+
+    @Test
     void anUpdateWhoseFunctionFailsWritesNothing() {
         keys.put("k", "v");
         assertThatThrownBy(() -> keys.update("k", values -> values.get(1)))

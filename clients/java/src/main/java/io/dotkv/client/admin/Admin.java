@@ -21,7 +21,7 @@ import io.dotkv.client.call.Endpoint;
 public final class Admin {
     private final AsyncAdmin async;
 
-    /** The blocking form of these operations. */
+    /** @hidden No part of the API. */
     public Admin(AsyncAdmin async) {
         this.async = async;
     }

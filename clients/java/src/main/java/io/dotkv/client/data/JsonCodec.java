@@ -4,12 +4,15 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;
+import com.google.gson.ToNumberPolicy;
 
 /** JSON in UTF-8. */
 final class JsonCodec<T> implements Codec<T> {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
             .setStrictness(Strictness.STRICT)
+            // As doubles, the numbers of a map would change when it is written back.
+            .setObjectToNumberStrategy(ToNumberPolicy.LAZILY_PARSED_NUMBER)
             .create();
 
     private final Class<T> type;
@@ -21,7 +24,11 @@ final class JsonCodec<T> implements Codec<T> {
     @Override
     public Bytes encode(T value) {
         try {
-            return Bytes.of(GSON.toJson(value));
+            String json = GSON.toJson(value);
+            if (json.equals("null")) {
+                throw new IllegalArgumentException("the JSON of this value is null, which could not be read back");
+            }
+            return Bytes.of(json);
         } catch (JsonParseException unfit) {
             throw new IllegalArgumentException(type.getName() + " cannot be written as JSON", unfit);
         }

@@ -61,7 +61,7 @@ public final class AsyncFeeds<K, V> {
                 .setGroupBytes(StrictRows.name(group))
                 .setToken(token)
                 .build();
-        return Stages.done(caller.call(Call.read(FeedServiceGrpc.getCommitMethod(), request)));
+        return Stages.done(caller.call(Call.write(FeedServiceGrpc.getCommitMethod(), request, "")));
     }
 
     /** See {@link Feeds#deleteGroup}. */
@@ -69,6 +69,6 @@ public final class AsyncFeeds<K, V> {
         DeleteGroupRequest request = DeleteGroupRequest.newBuilder()
                 .setGroupBytes(StrictRows.name(group))
                 .build();
-        return Stages.done(caller.call(Call.read(FeedServiceGrpc.getDeleteGroupMethod(), request)));
+        return Stages.done(caller.call(Call.write(FeedServiceGrpc.getDeleteGroupMethod(), request, "")));
     }
 }

@@ -45,6 +45,7 @@ final class ResumingWatch {
     private boolean isFollowing;
     private long wholeNanos;
     private Duration stalledFor = Duration.ZERO;
+    private Duration incompleteFor = Duration.ZERO;
 
     record Answer(WatchResponse response, Duration stalledFor) {}
 
@@ -107,21 +108,27 @@ final class ResumingWatch {
     private void take(WatchResponse response, long waitedNanos) {
         boolean hasToken = !response.getToken().isEmpty();
         // A member gets no token until it has joined its group.
-        if (!hasBegun && (hasToken || !request.hasGroup())) {
-            hasBegun = true;
-            attempts = caller.attempts(RetryPolicy.WATCH, Attempts.FOR_EVER);
+        hasBegun |= hasToken || !request.hasGroup();
+        if (hasBegun) {
+            attempts = caller.attempts(RetryPolicy.WATCH, givesUp() ? caller.timeout() : Attempts.FOR_EVER);
         }
         isFollowing = hasBegun;
         if (hasToken && !request.hasGroup()) {
             request.setToken(response.getToken());
         }
         stalledFor = response.getPartitionsStalled() == 0 ? Duration.ZERO : stalledFor.plusNanos(waitedNanos);
+        incompleteFor = response.getPartitionsUnavailable() == 0 ? Duration.ZERO : incompleteFor.plusNanos(waitedNanos);
         long nowNanos = System.nanoTime();
         wholeNanos = response.getPartitionsUnavailable() > 0 ? wholeNanos : nowNanos;
         if (nowNanos - wholeNanos >= PATIENCE_NANOS && caller.endpoints().size() > 1) {
             passTurn();
         }
         deliver(response);
+    }
+
+    /** Whether an outage that lasts for the timeout ends the watch. */
+    private boolean givesUp() {
+        return request.getUntilCaughtUp() && caller.retry() == Retry.FAIL_OVER;
     }
 
     /** The consumer can ask again at once, so the end is settled before it gets the last answer. */
@@ -138,6 +145,12 @@ final class ResumingWatch {
                             + "when the node of those writes returns or is removed.",
                     ErrorCode.UNAVAILABLE,
                     "STALLED",
+                    endpoint));
+        } else if (givesUp() && incompleteFor.compareTo(caller.timeout()) >= 0) {
+            end.completeExceptionally(new NotAppliedException(
+                    "the watch has not caught up: some partitions have no replica that can be reached.",
+                    ErrorCode.UNAVAILABLE,
+                    "TOO_FEW_REPLICAS",
                     endpoint));
         }
         answer.complete(Optional.of(new Answer(response, stalledFor)));

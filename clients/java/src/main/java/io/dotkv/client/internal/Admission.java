@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,8 @@ final class Admission {
         this.loop = loop;
     }
 
-    void submit(RunningCall<?> call) {
+    /** Its future completes after the bytes of the call are free, so that they never count against the next. */
+    <T> CompletableFuture<T> submit(RunningCall<T> call) {
         long before = bytes.getAndAdd(call.sizeBytes);
         // One call always fits, however large it is.
         if (before > 0 && before + call.sizeBytes > maxBytes && !call.isUrgent()) {
@@ -45,14 +47,16 @@ final class Admission {
                     "the calls of this client take more than " + maxBytes + " bytes; wait for some before making more.",
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "CLIENT_OVERLOADED");
-            return;
+            return call.result;
         }
-        var unused = call.result.whenComplete((value, thrown) -> ended(call));
+        CompletableFuture<T> told = Stages.cancelling(call.result, new CompletableFuture<>());
+        Stages.forward(call.result.whenComplete((value, thrown) -> ended(call)), told);
         try {
             loop.execute(() -> admit(call));
         } catch (RejectedExecutionException closed) {
             refuseAsClosed(call);
         }
+        return told;
     }
 
     private void admit(RunningCall<?> call) {

@@ -23,7 +23,7 @@ public final class Attempts {
     private List<Endpoint> endpoints;
     private final AtomicInteger turn;
     private final Duration patience;
-    private RetryPolicy policy;
+    private final RetryPolicy policy;
     private long startNanos;
     private int index;
     private int failures;
@@ -36,11 +36,6 @@ public final class Attempts {
     public interface Attempt<T, E extends Exception> {
         /** @param failures how many attempts have failed before */
         T at(Endpoint endpoint, int failures) throws CallFailed, E;
-    }
-
-    /** For a caller that chooses the endpoints itself. */
-    public Attempts(RetryPolicy policy, Duration patience, long nowNanos) {
-        this(policy, List.of(), new AtomicInteger(), patience, nowNanos);
     }
 
     /** @param turn the index of the endpoint that all calls use whose endpoints take turns */
@@ -130,13 +125,8 @@ public final class Attempts {
     }
 
     /** Of calls that fail at the same endpoint at once, only the first passes the turn on. */
-    public void passTurn() {
+    private void passTurn() {
         turn.updateAndGet(at -> at % endpoints.size() == index ? (index + 1) % endpoints.size() : at);
-    }
-
-    /** Later failures are judged by another policy. */
-    public void continueAs(RetryPolicy next) {
-        policy = next;
     }
 
     /** Later attempts go to these endpoints. Only between two rounds. */

@@ -73,30 +73,19 @@ public final class CallFailed extends Exception {
         return of(endpoint, kind, true, status, FailureDetails.of(failure.getDetailsList()));
     }
 
-    /** A request that a node refused inside an answer. */
-    public static CallFailed ofRefusal(Endpoint endpoint, String reason, String detail) {
-        ErrorInfo info = ErrorInfo.newBuilder().setReason(reason).build();
-        return of(
-                endpoint,
-                Kind.READ,
-                true,
-                Status.FAILED_PRECONDITION.withDescription(detail),
-                new FailureDetails(Optional.of(info), Optional.empty(), Optional.empty()));
-    }
-
     private static CallFailed of(Endpoint endpoint, Kind kind, boolean sent, Status status, FailureDetails details) {
-        RetryDecision verdict = verdict(kind, sent, status.getCode(), details);
+        RetryDecision verdict = verdict(kind, sent, status, details);
         String sentence = details.explained() ? said(endpoint, status) : guess(endpoint, sent, status);
         return new CallFailed(endpoint, kind, status, sent, verdict, details, sentence);
     }
 
-    private static RetryDecision verdict(Kind kind, boolean sent, Status.Code code, FailureDetails details) {
+    private static RetryDecision verdict(Kind kind, boolean sent, Status status, FailureDetails details) {
         Outcome told = details.outcome().map(WriteOutcome::getOutcome).orElse(Outcome.OUTCOME_UNSPECIFIED);
         if (told == Outcome.UNKNOWN) {
             return RetryDecision.UNKNOWN_OUTCOME;
         }
         boolean harmless = kind == Kind.READ || !sent || told == Outcome.NOT_APPLIED;
-        return switch (code) {
+        return switch (status.getCode()) {
             case INVALID_ARGUMENT,
                     FAILED_PRECONDITION,
                     NOT_FOUND,
@@ -105,7 +94,11 @@ public final class CallFailed extends Exception {
                     PERMISSION_DENIED,
                     UNAUTHENTICATED,
                     UNIMPLEMENTED -> RetryDecision.REFUSED;
-            case RESOURCE_EXHAUSTED -> RetryDecision.NOT_APPLIED;
+            // Nodes say this before they begin. HTTP/2 says it when it ends a connection with all its calls.
+            case RESOURCE_EXHAUSTED ->
+                harmless || !String.valueOf(status.getDescription()).contains("ENHANCE_YOUR_CALM")
+                        ? RetryDecision.NOT_APPLIED
+                        : RetryDecision.UNKNOWN_OUTCOME;
             case UNAVAILABLE, DEADLINE_EXCEEDED, ABORTED, CANCELLED ->
                 harmless ? RetryDecision.NOT_APPLIED : RetryDecision.UNKNOWN_OUTCOME;
             case INTERNAL, UNKNOWN, DATA_LOSS, OK -> harmless ? RetryDecision.INTERNAL : RetryDecision.UNKNOWN_OUTCOME;
@@ -189,11 +182,6 @@ public final class CallFailed extends Exception {
     /** The same failure of a write of which a node told only that it coordinates it. */
     CallFailed takenBy(String node) {
         return details.explained() ? this : with(verdict, sentence() + " Node " + node + " had taken the write.");
-    }
-
-    /** The same failure of a command whose earlier calls may have changed data. */
-    public CallFailed afterOtherWrites(String advice) {
-        return with(RetryDecision.UNKNOWN_OUTCOME, sentence() + " " + advice);
     }
 
     /** The same failure, met at all of these endpoints. */

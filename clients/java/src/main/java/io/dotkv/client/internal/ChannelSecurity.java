@@ -75,7 +75,7 @@ public final class ChannelSecurity {
 
     /** With TLS, and with a token unless that is empty. */
     public static ChannelSecurity of(CertificateFolder files, String token) throws IOException {
-        Channels.quietLogs();
+
         return of(Renewable.fixed(new ClientTls("", contextOf(files))), Renewable.fixed(token));
     }
 

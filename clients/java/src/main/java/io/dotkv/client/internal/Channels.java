@@ -13,8 +13,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import io.netty.util.internal.logging.InternalLoggerFactory;
-import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
@@ -43,9 +39,6 @@ public final class Channels implements AutoCloseable {
     /** So long the loop takes what a channel that was not closed in time still hands to it. */
     private static final long QUIET_MILLIS = 200;
 
-    /** Held, because a logger that nobody holds forgets its level. */
-    private static final List<Logger> TRANSPORT = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
-
     private final Map<Endpoint, ManagedChannel> open = new ConcurrentHashMap<>();
     private final Set<ManagedChannel> retired = new HashSet<>();
     private final EventLoop loop;
@@ -59,7 +52,7 @@ public final class Channels implements AutoCloseable {
     }
 
     public Channels(ChannelSecurity credentials) {
-        this(quietLogs(credentials), false);
+        this(credentials, false);
     }
 
     /** @param pings whether a connection with calls finds out by pings that the other machine is dead */
@@ -69,11 +62,6 @@ public final class Channels implements AutoCloseable {
         ThreadFactory thread = IoThread::new;
         loop = new MultiThreadIoEventLoopGroup(1, thread, sockets.handlers()).next();
         warmUpNanos = TransportWarmUp.once(loop);
-    }
-
-    private static ChannelSecurity quietLogs(ChannelSecurity credentials) {
-        quietLogs();
-        return credentials;
     }
 
     private static final class IoThread extends FastThreadLocalThread {
@@ -104,12 +92,6 @@ public final class Channels implements AutoCloseable {
         if (warmUpNanos > 0) {
             TransportWarmUp.connect(to(endpoint), warmUpNanos);
         }
-    }
-
-    /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */
-    static void quietLogs() {
-        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-        TRANSPORT.forEach(logger -> logger.setLevel(Level.SEVERE));
     }
 
     /** The connection to an endpoint; made at its first call. */

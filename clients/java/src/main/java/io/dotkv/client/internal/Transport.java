@@ -49,8 +49,7 @@ final class Transport {
     }
 
     <T> CompletableFuture<T> submit(RunningCall<T> call) {
-        admission.submit(call);
-        return call.result;
+        return admission.submit(call);
     }
 
     /** Runs a task on the I/O thread: at once if this is it. */

@@ -13,6 +13,7 @@ import io.dotkv.proto.replication.v1.PutRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,6 +96,9 @@ public final class AsyncKeys<K, V> {
         if (!put.getContext().isEmpty() || put.getIfAbsent() || put.getIfFound() || put.getIfContext()) {
             throw new IllegalArgumentException("an update takes no context and no condition; use get and put");
         }
+        if (!put.getRequestId().isEmpty()) {
+            throw new IllegalArgumentException("an update takes no request id: its repetition would be another value");
+        }
         ByteString bytes = settings.key(key);
         return Stages.then(
                 read(bytes, GetOptions.DEFAULT),
@@ -103,8 +107,19 @@ public final class AsyncKeys<K, V> {
                                 () -> Objects.requireNonNull(
                                         change.apply(seen.values()), "the function of an update returned null"),
                                 caller.executor()),
-                        value -> Stages.map(
-                                write(bytes, value, options.withContext(seen.context())), written -> value)));
+                        value -> Stages.map(write(bytes, value, replacing(seen, options)), written -> value)));
+    }
+
+    /** Keeps the latest expiry of the values, if all have one and the options have none. */
+    private static PutOptions replacing(GetResult<?> seen, PutOptions options) {
+        List<Instant> ends = seen.stored().stream()
+                .flatMap(value -> value.expiresAt().stream())
+                .toList();
+        boolean isKept = !options.template.hasTtl()
+                && !options.template.hasExpiresAt()
+                && !ends.isEmpty()
+                && ends.size() == seen.stored().size();
+        return (isKept ? options.withExpiresAt(Collections.max(ends)) : options).withContext(seen.context());
     }
 
     /** As {@link Keys#delete(Object)}. */

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 public final class Keys<K, V> {
     private final AsyncKeys<K, V> async;
 
-    /** Not for users: {@code DotKv.keys()} makes one. */
+    /** @hidden No part of the API. */
     public Keys(Caller caller, Codec<K> keys, Codec<V> values) {
         this(new AsyncKeys<>(caller, new KeySettings<>(keys, values), Session.NONE));
     }
@@ -105,7 +105,8 @@ public final class Keys<K, V> {
      * value, one, or siblings, newest first. It runs once, on a thread of the client, and may block.
      *
      * <p>This is not atomic. Concurrent updates leave siblings, which the next one merges. The read and the write each
-     * have the timeout.
+     * have the timeout. The new value expires when the last of the old ones would have. After an unknown outcome, read
+     * the key to learn whether it was written: another update would apply the function again.
      *
      * @return the value that was written
      */
@@ -114,9 +115,9 @@ public final class Keys<K, V> {
     }
 
     /**
-     * An update whose put has an expiry or a request id.
+     * An update whose put has an expiry of its own.
      *
-     * @throws IllegalArgumentException if the options have a context or a condition
+     * @throws IllegalArgumentException if the options have a context, a condition or a request id
      */
     public V update(K key, Function<? super List<V>, ? extends V> change, PutOptions options) {
         return Blocking.await(async.update(key, change, options));

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 public final class Locks {
     private final AsyncLocks async;
 
-    /** Not for users, who call {@code DotKv.locks}. */
+    /** @hidden No part of the API. */
     public Locks(Caller caller) {
         this.async = new AsyncLocks(caller);
     }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class Strict<V> {
     private final AsyncStrict<V> async;
 
-    /** Not for users, who call {@code DotKv.strict}. */
+    /** @hidden No part of the API. */
     public Strict(Caller caller, Codec<V> values) {
         this.async = new AsyncStrict<>(caller, values);
     }
@@ -96,7 +96,8 @@ public final class Strict<V> {
      * block. What it throws ends the update.
      *
      * <p>The key keeps the time to live that was read. If conflicts last for the whole timeout, the update is not
-     * applied, with the reason {@code CONTENDED}.
+     * applied, with the reason {@code CONTENDED}. After an unknown outcome, read the key: another update would apply
+     * the function again.
      */
     public V update(String key, Function<? super Optional<V>, ? extends V> change) {
         return Blocking.await(async.update(key, change));

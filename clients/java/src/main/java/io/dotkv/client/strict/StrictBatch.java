@@ -81,7 +81,6 @@ public final class StrictBatch<V> {
 
     /**
      * Adds the operations of a {@code BatchRequest} in the JSON of the API, and takes its request id if it has one.
-     * This needs the optional dependency {@code protobuf-java-util}.
      *
      * @throws IllegalArgumentException if the text is no such request
      */

@@ -3,9 +3,13 @@ package io.dotkv.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.Any;
+import com.google.rpc.ErrorInfo;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.CallFailed.Kind;
+import io.dotkv.proto.replication.v1.Failure;
 import io.grpc.Status;
+import io.grpc.internal.GrpcUtil;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +33,20 @@ class AttemptsTest {
     }
 
     private static CallFailed refusal(String reason) {
-        return CallFailed.ofRefusal(ENDPOINTS.getFirst(), reason, "no");
+        Failure told = Failure.newBuilder()
+                .setCode(Status.Code.FAILED_PRECONDITION.value())
+                .setMessage("no")
+                .addDetails(Any.pack(ErrorInfo.newBuilder().setReason(reason).build()))
+                .build();
+        return CallFailed.ofOperation(ENDPOINTS.getFirst(), Kind.READ, told);
+    }
+
+    @Test
+    void aWriteOnAConnectionThatWasEndedForItsLoadHasAnUnknownOutcome() {
+        Status ended = GrpcUtil.Http2Error.ENHANCE_YOUR_CALM.status();
+        assertThat(failure(Kind.WRITE, true, ended).verdict()).isEqualTo(RetryDecision.UNKNOWN_OUTCOME);
+        assertThat(failure(Kind.WRITE, true, Status.RESOURCE_EXHAUSTED).verdict())
+                .isEqualTo(RetryDecision.NOT_APPLIED);
     }
 
     private Attempts attempts(RetryPolicy policy, long patienceMillis) {
@@ -112,7 +129,7 @@ class AttemptsTest {
 
     @Test
     void aLoadWaitsForAClusterButNotForAKeyThatIsFull() {
-        Attempts attempts = new Attempts(RetryPolicy.FAIL_OVER, Duration.ofMinutes(1), 0);
+        Attempts attempts = new Attempts(RetryPolicy.FAIL_OVER, List.of(), turn, Duration.ofMinutes(1), 0);
 
         assertThat(attempts.failed(noCluster, 0).orElseThrow()).isBetween(Duration.ofMillis(12), Duration.ofMillis(25));
         assertThat(attempts.failed(refusal("CHANGE_IMPOSSIBLE"), 0)).isEmpty();

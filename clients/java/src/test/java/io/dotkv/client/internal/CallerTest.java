@@ -215,6 +215,18 @@ class CallerTest {
     }
 
     @Test
+    void aCallThatHasEndedLeavesItsBytesToTheNext() {
+        a.hangs = true;
+        connect(8, 5_000);
+        CompletableFuture<PutResponse> both =
+                caller.call(put("first", 3_000)).thenCompose(stored -> caller.call(put("second", 3_000)));
+        Until.isTrue("the first has arrived", () -> !a.unanswered.isEmpty());
+        a.hangs = false;
+        a.unanswered.forEach(Runnable::run);
+        assertThat(storedBy(both)).isEqualTo("a");
+    }
+
+    @Test
     void closingEndsEveryCallWithItsOutcome() {
         a.hangs = true;
         connect(1, 5_000);

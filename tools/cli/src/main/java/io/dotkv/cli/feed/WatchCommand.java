@@ -136,7 +136,7 @@ public final class WatchCommand extends ConsoleCommand {
         ChangePrinter printer =
                 new ChangePrinter(console, output.form(), cloudEvents ? Optional.of(origin) : Optional.empty());
         try (DotKv db = options.open()) {
-            Feeds<String, String> groups = db.withRetry(Retry.ROUNDS).feeds();
+            Feeds<String, String> groups = db.withRetry(Retry.FAIL_OVER).feeds();
             if (deleteGroup && group != null) {
                 groups.deleteGroup(group);
                 return ExitCode.OK;

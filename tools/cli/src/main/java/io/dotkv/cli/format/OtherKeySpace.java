@@ -1,5 +1,6 @@
 package io.dotkv.cli.format;
 
+import com.google.common.collect.Comparators;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.DotKvException;
@@ -53,7 +54,7 @@ public final class OtherKeySpace {
     private static boolean ask(DotKv db, Predicate<DotKv> exists) {
         for (Endpoint endpoint : db.endpoints()) {
             try {
-                return exists.test(db.at(endpoint).withTimeout(SEARCH));
+                return exists.test(db.at(endpoint).withTimeout(Comparators.min(db.timeout(), SEARCH)));
             } catch (DotKvException failure) {
                 if (!failure.isConnectionRefused()) {
                     break;

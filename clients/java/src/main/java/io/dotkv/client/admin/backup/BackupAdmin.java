@@ -17,7 +17,7 @@ import java.time.Duration;
 public final class BackupAdmin {
     private final AsyncBackupAdmin async;
 
-    /** Not for users, who call {@code backups()} of the admin. */
+    /** @hidden No part of the API. */
     public BackupAdmin(AsyncBackupAdmin async) {
         this.async = async;
     }

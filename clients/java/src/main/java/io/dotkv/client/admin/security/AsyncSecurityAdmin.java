@@ -43,7 +43,7 @@ public final class AsyncSecurityAdmin {
 
     private final Caller caller;
 
-    /** Not for users: get it from {@code AsyncAdmin}. */
+    /** @hidden No part of the API. */
     public AsyncSecurityAdmin(Caller caller) {
         this.caller = caller;
     }

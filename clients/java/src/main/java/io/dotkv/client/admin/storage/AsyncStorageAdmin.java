@@ -27,7 +27,7 @@ public final class AsyncStorageAdmin {
     private final Caller caller;
     private final Endpoint node;
 
-    /** Not for users: {@code admin().async().storage(node)} makes one. */
+    /** @hidden No part of the API. */
     public AsyncStorageAdmin(Caller caller, Endpoint node) {
         this.caller = caller.at(List.of(node));
         this.node = node;

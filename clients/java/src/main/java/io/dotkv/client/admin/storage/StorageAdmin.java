@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class StorageAdmin {
     private final AsyncStorageAdmin async;
 
-    /** The blocking form of these calls. */
+    /** @hidden No part of the API. */
     public StorageAdmin(AsyncStorageAdmin async) {
         this.async = async;
     }
