@@ -61,7 +61,8 @@ storage:
 
 # Further options of "dotkv node", such as ["--log-format=json", "--retain=orders/=7d"].
 options: []
-# Further options of Java.
+# Further options of Java. Commands of kubectl exec get them too: for a port or -Xms, run those through
+# bash -c 'DOTKV_JAVA_OPTS= dotkv …'.
 javaOptions: ""
 extraEnv: []
 extraVolumes: []

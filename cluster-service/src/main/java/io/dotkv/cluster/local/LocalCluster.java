@@ -171,6 +171,11 @@ public final class LocalCluster implements Cluster, ClusterPeer, AutoCloseable {
         return node.register().isLeaving();
     }
 
+    /** Whether it leaves, or did, and was seen to hold no partition any more. On the scheduler. */
+    public boolean hasHandedOver() {
+        return node.register().hasHandedOver();
+    }
+
     @Override
     public CompletionStage<Departed> remove(NodeId target, boolean force) {
         return depart(target, DepartedMember.How.REMOVED, force);

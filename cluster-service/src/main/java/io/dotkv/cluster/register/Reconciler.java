@@ -44,6 +44,7 @@ final class Reconciler {
     private long aheadSinceNanos = Long.MAX_VALUE;
     private long metNanos = Long.MAX_VALUE;
     private boolean isLeaving;
+    private boolean hasHandedOver;
     private boolean stopped;
 
     /** A proposal that is under way, or to be made again at some time. */
@@ -114,6 +115,11 @@ final class Reconciler {
         return isLeaving;
     }
 
+    /** Whether it was free to leave, when it was last known to be a member. */
+    boolean hasHandedOver() {
+        return hasHandedOver;
+    }
+
     private RegisterEffect stop(String sentence) {
         stopped = true;
         return new RegisterEffect.Stop(sentence);
@@ -171,7 +177,8 @@ final class Reconciler {
     /** A member that wants to leave does so when others have its partitions and its place among the acceptors. */
     private List<RegisterEffect> leave(RegisteredMember self, ClusterState state, Now now) {
         isLeaving = self.role().leaving();
-        return state.isFreeToLeave(self) && !state.acceptors().contains(self.asAcceptor()) && leaving.isDue(now)
+        hasHandedOver = state.isFreeToLeave(self);
+        return hasHandedOver && !state.acceptors().contains(self.asAcceptor()) && leaving.isDue(now)
                 ? propose(leaving, new MemberChange.Leave(self.node(), self.instance()), now)
                 : List.of();
     }

@@ -233,6 +233,11 @@ public final class RegisterNode {
         return leavesAtOnce || reconciler.isLeaving();
     }
 
+    /** Whether this member leaves, or did, and was seen to hold no partition any more. */
+    public boolean hasHandedOver() {
+        return reconciler.hasHandedOver();
+    }
+
     /* Some of what was decided are tries of a pending proposal, and some proposals are the reconciler's. */
     private List<RegisterEffect> settled(List<RegisterEffect> effects) {
         List<RegisterEffect> settled = new ArrayList<>();

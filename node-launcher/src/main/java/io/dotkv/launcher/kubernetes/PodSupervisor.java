@@ -78,6 +78,11 @@ public final class PodSupervisor {
         whyStopped = why;
     }
 
+    /** The node has left after its hand-over. */
+    public void onHandedOver() {
+        volume.markHandedOver();
+    }
+
     /** The node stops. */
     public void stop() {
         ended.countDown();

@@ -27,11 +27,13 @@ final class PodVolume {
 
     private final Path data;
     private final Path handedOver;
+    private final Path mark;
 
     /** @param data a folder in the volume, and not its root */
     PodVolume(Path data) {
         this.data = data.toAbsolutePath().normalize();
         this.handedOver = beside("handed-over");
+        this.mark = this.data.resolve("handed-over");
     }
 
     boolean isEmpty() {
@@ -44,6 +46,15 @@ final class PodVolume {
                 .map(member -> member.configured().zone());
     }
 
+    /** A state that has the departure no longer tells what the member held. Without this mark, the folder is kept. */
+    void markHandedOver() {
+        try {
+            Files.write(mark, new byte[0]);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written, so the folder will be kept: {}", mark, e.toString());
+        }
+    }
+
     /** Takes the folder away if it has recorded the departure of its member. */
     void clearIfDeparted() throws IOException {
         deleteHandedOver();
@@ -51,6 +62,8 @@ final class PodVolume {
         Optional<DepartedMember> gone = saved.flatMap(own -> own.state().departure(own.node(), own.instance()));
         if (gone.isPresent()) {
             clear(gone.get(), saved.orElseThrow().state());
+        } else {
+            Files.deleteIfExists(mark);
         }
     }
 
@@ -73,11 +86,11 @@ final class PodVolume {
 
     private void clear(DepartedMember gone, ClusterState state) throws IOException {
         // A state without the member proves nothing: a forced leave can take it out of partitions that only it had.
-        boolean isHandedOver = gone.how() == DepartedMember.How.LEFT
-                && state.member(gone.node())
+        boolean wasFree = Files.exists(mark)
+                || state.member(gone.node())
                         .filter(member -> member.instance().equals(gone.instance()) && state.isFreeToLeave(member))
                         .isPresent();
-        if (isHandedOver) {
+        if (wasFree && gone.how() == DepartedMember.How.LEFT) {
             // A crash must not leave a part of a data folder under its name.
             Files.move(data, handedOver, StandardCopyOption.ATOMIC_MOVE);
             deleteHandedOver();

@@ -323,6 +323,10 @@ final class Layers {
         return cluster != null && cluster.isLeaving();
     }
 
+    boolean hasHandedOver() {
+        return cluster != null && cluster.hasHandedOver();
+    }
+
     /** Tells the other members that this node leaves. */
     void leave() {
         if (cluster != null) {

@@ -296,6 +296,7 @@ final class Node {
         pod.ifPresent(own -> own.onFatal(String.valueOf(cause.getMessage())));
         if (cause instanceof ClusterStoppedException && layers.isLeavingForGood()) {
             LOG.info("node {} has left the cluster", settings.name());
+            pod.filter(_ -> layers.hasHandedOver()).ifPresent(PodSupervisor::onHandedOver);
         } else {
             LOG.error("node {} stops after a fatal error: {}", settings.name(), cause.getMessage());
             failure = Optional.of(cause);

@@ -75,6 +75,23 @@ class PodVolumeTest {
     }
 
     @Test
+    void aFolderThatItsNodeHasMarkedIsDeleted() throws IOException {
+        PodVolume volume = volume(departed(free, 3, LEFT));
+        volume.markHandedOver();
+        volume.clearIfDeparted();
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
+    void aMarkDoesNotOutlastAStartAsAMember() throws IOException {
+        PodVolume volume = volume(free);
+        volume.markHandedOver();
+        volume.clearIfDeparted();
+        volume(departed(holding, 3, LEFT)).clearIfDeparted();
+        assertKeptAside();
+    }
+
+    @Test
     void theDataOfAForcedLeaveIsKept() throws IOException {
         volume(departed(holding, 3, LEFT)).clearIfDeparted();
         assertKeptAside();
