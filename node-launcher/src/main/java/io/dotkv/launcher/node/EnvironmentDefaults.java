@@ -7,7 +7,10 @@ import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Gives every long option a default from the environment: {@code --data} from {@code DOTKV_DATA}. */
+/**
+ * Gives every long option a default from the environment: {@code --data} from {@code DOTKV_DATA}. A flag needs {@code
+ * fallbackValue = "true"}, or picocli takes it for the opposite of its variable.
+ */
 public final class EnvironmentDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
 

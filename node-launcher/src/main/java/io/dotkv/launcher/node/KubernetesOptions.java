@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 final class KubernetesOptions {
     @Option(
             names = "--kubernetes",
+            fallbackValue = "true",
             description = "Run as the pod --name of a StatefulSet of the Helm chart: follow its scale, and serve "
                     + "only after catching up.")
     private boolean isPod;

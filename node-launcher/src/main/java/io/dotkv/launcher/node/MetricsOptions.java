@@ -28,6 +28,7 @@ final class MetricsOptions {
 
     @Option(
             names = "--canary",
+            fallbackValue = "true",
             description = "Write, read and verify hidden keys once a second, and count violations of the guarantees.")
     private boolean canary;
 

@@ -10,6 +10,9 @@ import io.dotkv.server.connection.FileLimits;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.identity.FileIdentityStore;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -61,6 +64,19 @@ final class NodeCheck {
         refuse(
                 address.socketAddress().isUnresolved(),
                 option + ": the host name " + address.host() + " cannot be resolved");
+        refuse(
+                !isOwn(address.socketAddress().getAddress()),
+                option + ": " + address.host() + " is no address of this machine");
+    }
+
+    private static boolean isOwn(InetAddress address) {
+        try {
+            return address.isAnyLocalAddress()
+                    || address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException unknown) {
+            return true;
+        }
     }
 
     /** A node makes the folders that are missing. */

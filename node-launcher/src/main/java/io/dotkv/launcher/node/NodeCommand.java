@@ -45,7 +45,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Every option can come from the environment (--data from DOTKV_DATA) and from a file of options, one to a",
-            "line: dotkv node @FILE. The command line takes precedence over the environment; the last occurrence wins."
+            "line: dotkv node @FILE. The command line takes precedence over the environment; the last occurrence wins,",
+            "but lists add up."
         })
 public final class NodeCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
@@ -129,6 +130,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-copy",
+            fallbackValue = "true",
             description = "Accept a copied data folder as current: it was copied while the node was stopped, "
                     + "and nothing newer exists. For one start. Otherwise a copy catches up from the other "
                     + "nodes before it votes.")
@@ -169,6 +171,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--sloppy",
+            fallbackValue = "true",
             description = "Treat writes as sloppy that do not say whether they are: other nodes may keep them for "
                     + "replicas that cannot be reached. The same on every node.")
     private boolean sloppy;
@@ -195,6 +198,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--check",
+            fallbackValue = "true",
             description = "Validate the options, the files that they name and the data folder, and end: with 0 if "
                     + "they are valid, else with 2. Changes nothing, and works beside the running node.")
     private boolean isCheck;

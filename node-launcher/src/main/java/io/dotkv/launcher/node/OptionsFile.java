@@ -80,13 +80,16 @@ public final class OptionsFile {
         StreamTokenizer tokens = tokens(text(file));
         Map<Integer, List<Word>> lines = new LinkedHashMap<>();
         List<Word> words = new ArrayList<>();
-        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+        for (int lineBefore = 0; tokens.nextToken() != StreamTokenizer.TT_EOF; lineBefore = tokens.lineno()) {
             Word word = new Word(tokens.sval, tokens.ttype != StreamTokenizer.TT_WORD);
             UsageException.refuse(word.text().contains("\uFFFD"), place(tokens.lineno(), file) + " is not UTF-8");
+            UsageException.refuse(
+                    !word.isQuoted() && word.text().matches("(.*[=:])?[“”‘’„].*"),
+                    place(tokens.lineno(), file) + ": a typographic quote is no quote; write \" or '");
             if (word.equals(new Word("\\", false))) {
                 continue;
             }
-            if (!words.isEmpty() && continuesList(words.getLast(), word)) {
+            if (!words.isEmpty() && continuesList(words.getLast(), word, tokens.lineno() == lineBefore)) {
                 words.add(new Word(words.removeLast().text() + word.text(), false));
             } else {
                 words = lines.computeIfAbsent(tokens.lineno(), _ -> new ArrayList<>());
@@ -99,11 +102,11 @@ public final class OptionsFile {
     }
 
     /** As in {@code a:1, b:1}. */
-    private boolean continuesList(Word last, Word next) {
+    private boolean continuesList(Word last, Word next, boolean isSameLine) {
         return !last.isQuoted()
                 && last.text().endsWith(",")
                 && !next.text().matches("[-@].*")
-                && !OptionsLine.namesOption(next.text(), node);
+                && (isSameLine || !OptionsLine.namesOption(next.text(), node));
     }
 
     private static String place(int line, Path file) {

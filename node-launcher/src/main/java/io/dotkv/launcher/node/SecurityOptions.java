@@ -27,6 +27,7 @@ public final class SecurityOptions {
 
     @Option(
             names = "--insecure",
+            fallbackValue = "true",
             description =
                     "Let everybody who reaches the port do everything, without TLS. Together with --certs: until dotkv security enable.")
     private boolean isInsecure;

@@ -32,7 +32,10 @@ final class SeedOptions {
             description = "Number of nodes that form the cluster; the same on every node. Default: 1 without seeds.")
     private @Nullable Integer expect;
 
-    @Option(names = "--join-only", description = "Never form a cluster. For nodes that are added to one that exists.")
+    @Option(
+            names = "--join-only",
+            fallbackValue = "true",
+            description = "Never form a cluster. For nodes that are added to one that exists.")
     private boolean isJoinOnly;
 
     @Option(

@@ -64,6 +64,11 @@ class NodeCheckTest {
     }
 
     @Test
+    void anAddressOfAnotherMachineIsRefused() {
+        assertRefused("no address of this machine", "--listen=203.0.113.77:1", "--insecure");
+    }
+
+    @Test
     void aFolderThatTheNodeCannotUseIsRefused() throws IOException {
         Files.createDirectories(folder.resolve("data/storage/log"));
         assertRefused("belongs to a node with --engine log");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** In the tables, a semicolon followed by a blank is a line break, and a comma followed by one separates arguments. */
 class OptionsFileTest {
@@ -51,6 +53,7 @@ class OptionsFileTest {
             Memory_Mib =600; retain orders/=7d    | --memory-mib=600, --retain=orders/=7d
             sloppy; canary: Yes; --insecure false | --sloppy, --canary=true, --insecure=false
             seeds = a:1, b:1; --retain 1h,; a=7d  | --seeds=a:1,b:1, --retain, 1h,a=7d
+            services = gossip, cluster            | --services=gossip,cluster
             """)
     void optionsAreReadAsPeopleWriteThem(String text, String arguments) throws IOException {
         for (String lineBreak : List.of("\n", "\r\n", "\r")) {
@@ -68,6 +71,7 @@ class OptionsFileTest {
             zone =                    | --zone has no value
             insecure = secret         | --insecure is true or false
             data = ~/secret           | does not expand
+            data = “/secret”          | typographic quote
             DOTKV_DATA="${HOME}/data" | does not expand
             [node]                    | neither --name value nor name = value
             // --memory-mib 600       | A comment begins with #
@@ -78,6 +82,24 @@ class OptionsFileTest {
                 .hasMessageStartingWith("line 4 of " + folder.resolve("options"))
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void aFlagThatItsVariableHasSetAlreadyStaysSet() {
+        List<String> flags = NODE.options().stream()
+                .filter(option -> option.arity().max() == 0)
+                .map(OptionSpec::longestName)
+                .toList();
+        assertThat(flags).contains("--join-only", "--insecure");
+        for (String flag : flags) {
+            CommandLine node = new CommandLine(new NodeCommand())
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setDefaultValueProvider(
+                            new EnvironmentDefaults(Map.of(EnvironmentDefaults.variableOf(flag), "true")));
+            assertThat(node.parseArgs(flag).matchedOptionValue(flag, false))
+                    .as(flag)
+                    .isTrue();
+        }
     }
 
     @Test
