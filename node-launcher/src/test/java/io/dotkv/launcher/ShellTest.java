@@ -1,10 +1,14 @@
 package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.launcher.node.SharedNode;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -75,6 +79,28 @@ class ShellTest extends RealNodeTest {
         assertThat(shell(2, "put a " + "x".repeat(1 << 20), "").err()).contains("line 1 has more than");
         assertThat(shell(2, "put a '" + "\n".repeat(2000), "").err()).contains("not closed within");
         assertThat(SharedNode.keys()).isEmpty();
+    }
+
+    @Test
+    void aContextThatCannotBeUsedStopsItEvenIfItKeepsGoing() {
+        shell(2, "context use stagign\nput a 1\n", "--keep-going");
+        assertThat(SharedNode.keys()).isEmpty();
+    }
+
+    @Test
+    void itShowsItsOwnContextAndNotTheCurrentOne() {
+        shell(0, "context add other -e localhost:1\ncontext use other\n", "");
+        assertThat(shell(0, "context list -o json\n", "").out()).contains("\"selected\":false");
+    }
+
+    @Test
+    void linesThatAFullDiskKeepsFromRunningAreAFailure() throws IOException {
+        assumeTrue(Files.isWritable(Path.of("/dev/full")));
+        try (OutputStream full = Files.newOutputStream(Path.of("/dev/full"))) {
+            Run run = Run.onto(full, ByteString.copyFromUtf8("put a 1\nput b 2\n"), "shell", "-e", endpoints());
+            assertThat(run.exitCode()).isEqualTo(7);
+            assertThat(run.err()).contains("stops after line 1");
+        }
     }
 
     @Test

@@ -82,7 +82,7 @@ public final class ExitCode {
     private ExitCode() {}
 
     /** Whether the command failed, which says more than that its output was lost. */
-    static boolean isFailure(int exitCode) {
+    public static boolean isFailure(int exitCode) {
         return exitCode == USAGE || (exitCode >= UNAVAILABLE && exitCode <= INTERNAL);
     }
 

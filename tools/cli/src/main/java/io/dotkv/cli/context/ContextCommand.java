@@ -6,6 +6,7 @@ import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Mixins;
 import io.dotkv.cli.api.Table;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.GroupCommand;
@@ -22,8 +23,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code dotkv context}. */
 @Command(
@@ -51,6 +54,9 @@ public final class ContextCommand extends GroupCommand {
                 ExitCode.LINE_INTERNAL
             })
     public abstract static class StoreCommand extends ConsoleCommand {
+        @Spec
+        private CommandSpec command = CommandSpec.create();
+
         @Override
         public final Integer call() throws IOException {
             run(new ContextStore(console));
@@ -58,6 +64,12 @@ public final class ContextCommand extends GroupCommand {
         }
 
         abstract void run(ContextStore store) throws IOException;
+
+        final Optional<String> selected(ContextStore store) {
+            return Mixins.find(command.root(), ContextOption.class)
+                    .orElseThrow()
+                    .selected(store);
+        }
 
         /** Says so if commands do not go to the current context. */
         final void warnOfVariables() {
@@ -166,7 +178,7 @@ public final class ContextCommand extends GroupCommand {
                     console.say(String.valueOf(invalid.getMessage()));
                 }
             }
-            String selected = store.selected().orElse("");
+            String selected = selected(store).orElse("");
             switch (output.form()) {
                 case RAW -> contexts.forEach(context -> console.out().println(context.name()));
                 case JSON -> {
@@ -205,13 +217,13 @@ public final class ContextCommand extends GroupCommand {
         @Override
         void run(ContextStore store) {
             NamedContext context = store.read(Optional.ofNullable(name)
-                    .or(store::selected)
+                    .or(() -> selected(store))
                     .orElseThrow(() -> new UsageException("there is no current context; give a name")));
             switch (output.form()) {
                 case RAW -> console.out().println(context.endpointList());
                 case JSON ->
                     console.out().println(Json.of((Object)
-                            json(context, store.selected().orElse(""))));
+                            json(context, selected(store).orElse(""))));
                 case TABLE ->
                     new Table()
                             .row("name", context.name())

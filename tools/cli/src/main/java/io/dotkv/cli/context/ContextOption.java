@@ -64,6 +64,11 @@ public final class ContextOption {
         ofShell = target;
     }
 
+    /** The context of commands that name none. */
+    Optional<String> selected(ContextStore store) {
+        return ofShell == null ? store.selected() : ofShell.context();
+    }
+
     /** The context that the command has got. */
     public Optional<String> applied() {
         return applied;

@@ -1,8 +1,11 @@
 package io.dotkv.cli.shell;
 
+import com.google.common.base.Utf8;
 import io.dotkv.cli.api.Console;
 import io.dotkv.kernel.system.PrivateFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -28,10 +31,21 @@ final class PrivateHistory extends DefaultHistory {
         try {
             PrivateFiles.createFolders(folder.get());
             PrivateFiles.open(file).close();
+            mend(file);
             return Optional.of(file);
         } catch (IOException unwritable) {
             console.say("the history is not kept, because " + file + " cannot be written.");
             return Optional.empty();
+        }
+    }
+
+    /** A full disk can cut a character, and JLine would fail at it. */
+    private static void mend(Path file) throws IOException {
+        if (Files.isRegularFile(file)) {
+            byte[] bytes = Files.readAllBytes(file);
+            if (!Utf8.isWellFormed(bytes)) {
+                Files.writeString(file, new String(bytes, StandardCharsets.UTF_8));
+            }
         }
     }
 

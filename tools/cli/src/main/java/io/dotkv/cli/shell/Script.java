@@ -35,7 +35,7 @@ final class Script {
     /** The exit code: that of {@code exit}, of the first failure, or of the last command. */
     int run() throws IOException {
         int exitCode = ExitCode.OK;
-        while (!session.isEnded() && (keepsGoing || !ShellSession.isFailure(exitCode))) {
+        while (!session.isEnded() && (keepsGoing() || !ShellSession.isFailure(exitCode))) {
             long first = line + 1;
             Optional<Words> next;
             try {
@@ -48,10 +48,19 @@ final class Script {
                 break;
             } else if (next.get().error().isPresent() || !next.get().commands().isEmpty()) {
                 int code = run(next.get(), first);
-                exitCode = ShellSession.isFailure(exitCode) || session.isEnded() ? exitCode : code;
+                exitCode = ShellSession.isFailure(exitCode) || session.hasExited() ? exitCode : code;
             }
         }
+        if (session.isEnded() && !session.hasExited()) {
+            console.say("the shell stops after line " + line + ", because its output is lost.");
+            return ExitCode.isFailure(exitCode) || console.bytes().isPipe() ? exitCode : ExitCode.INTERNAL;
+        }
         return session.exitCode().orElse(exitCode);
+    }
+
+    /** Never in another cluster than the script has asked for. */
+    private boolean keepsGoing() {
+        return keepsGoing && !session.hasMissedContext();
     }
 
     private int run(Words words, long number) {
@@ -62,7 +71,7 @@ final class Script {
         int code =
                 words.error().isPresent() ? ExitCode.USAGE : session.run(commands.getFirst(), new NoInput(), unasked);
         if (ShellSession.isFailure(code) && !session.isEnded()) {
-            console.say("line " + number + " ended with " + code + "." + (keepsGoing ? "" : " The shell stops."));
+            console.say("line " + number + " ended with " + code + "." + (keepsGoing() ? "" : " The shell stops."));
         }
         return code;
     }

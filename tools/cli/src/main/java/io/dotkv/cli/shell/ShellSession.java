@@ -36,7 +36,8 @@ final class ShellSession implements AutoCloseable {
     private final Console console;
     private final CommandLines program;
     private CommandTarget target;
-    private boolean isEnded;
+    private boolean hasExited;
+    private boolean hasMissedContext;
     private OptionalInt exitCode = OptionalInt.empty();
 
     ShellSession(Console console, CommandLines program, CommandTarget target) {
@@ -61,7 +62,16 @@ final class ShellSession implements AutoCloseable {
 
     /** Whether it was told to exit, or nobody takes its output any more. */
     boolean isEnded() {
-        return isEnded || console.bytes().lost().isPresent();
+        return hasExited || console.bytes().lost().isPresent();
+    }
+
+    boolean hasExited() {
+        return hasExited;
+    }
+
+    /** Whether the last {@code context use} has failed. */
+    boolean hasMissedContext() {
+        return hasMissedContext;
     }
 
     /** The code that {@code exit} was given. */
@@ -96,6 +106,7 @@ final class ShellSession implements AutoCloseable {
                     + " needs a process of its own. Run it outside the shell.");
             return ExitCode.USAGE;
         }
+        hasMissedContext |= last.getCommand() instanceof UseContextCommand;
         int code = usual.execute(parsed);
         Optional<String> used = last.getCommand() instanceof UseContextCommand use ? use.used() : Optional.empty();
         return used.isPresent() ? switchTo(used.get()) : code;
@@ -112,6 +123,7 @@ final class ShellSession implements AutoCloseable {
                     context.equals(ContextStore.NONE) ? withoutContext() : new ContextStore(console).target(context));
             client().close();
             target = next;
+            hasMissedContext = false;
             return ExitCode.OK;
         } catch (UsageException unusable) {
             console.say(unusable.getMessage() + ". The shell stays with " + name() + ".");
@@ -137,7 +149,7 @@ final class ShellSession implements AutoCloseable {
             console.say("exit takes nothing, or an exit code from 0 to 255.");
             return ExitCode.USAGE;
         }
-        isEnded = true;
+        hasExited = true;
         exitCode = code.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(code));
         return ExitCode.OK;
     }
