@@ -73,6 +73,7 @@ class CsvTest extends RealNodeTest {
                 Arguments.of("a,1\nkey,value\nb,2\n", "", "line 2 looks like the header"),
                 Arguments.of("key,value,Value\na,1,2\n", "", "Give --value-column with a number"),
                 Arguments.of("id,name\n1,Ann\n", "--key-column sku", "no header has a column \"sku\""),
+                Arguments.of("key,value\na,1\n", "--key-column 2", "would both be column 2"),
                 Arguments.of("1,Ann\n", "--value-column 3", "there is no column 3"),
                 Arguments.of("a\nb\n", "--format csv", "give --delimiter"));
     }

@@ -3,6 +3,8 @@ package io.dotkv.cli.transfer;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.NotAppliedException;
+import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.AsyncKeys;
@@ -15,6 +17,7 @@ import io.dotkv.client.types.UpdateOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -53,7 +56,11 @@ final class EntryWriter {
             case 1 -> put(entry, 0, PutOptions.DEFAULT);
             default -> putSiblings(entry);
         };
-        return entry.hasTypes() ? values.thenCompose(_ -> changeTypes(entry)) : values;
+        if (!entry.hasTypes()) {
+            return values;
+        }
+        return values.thenCompose(
+                _ -> asPart(changeTypes(entry), entry.plainValues().isEmpty()));
     }
 
     /** A strict key takes only a time to live. */
@@ -114,9 +121,30 @@ final class EntryWriter {
 
     private static <T> CompletionStage<?> inOrder(List<T> items, Function<T, CompletionStage<?>> call) {
         CompletionStage<?> last = CompletableFuture.completedFuture(items);
-        for (T item : items) {
-            last = last.thenCompose(_ -> call.apply(item));
+        for (int index = 0; index < items.size(); index++) {
+            T item = items.get(index);
+            boolean isFirst = index == 0;
+            last = last.thenCompose(_ -> asPart(call.apply(item), isFirst));
         }
         return last;
+    }
+
+    /** An entry of which a part is written cannot end as not applied. */
+    private static <T> CompletionStage<T> asPart(CompletionStage<T> write, boolean isFirst) {
+        if (isFirst) {
+            return write;
+        }
+        return write.exceptionallyCompose(thrown -> {
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            return CompletableFuture.failedFuture(
+                    cause instanceof NotAppliedException failure && !(failure instanceof RefusedException)
+                            ? new UnknownOutcomeException(
+                                    failure.getMessage() + " A part of the entry was written.",
+                                    failure.code(),
+                                    failure.reason(),
+                                    null,
+                                    "")
+                            : thrown);
+        });
     }
 }

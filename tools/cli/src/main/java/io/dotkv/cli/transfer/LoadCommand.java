@@ -193,7 +193,7 @@ public final class LoadCommand extends ConsoleCommand {
         return end(report, progress, gaveUp);
     }
 
-    /** A client that finds the replicas of each key. The number of entries in flight bounds its memory. */
+    /** A client that finds the replicas of each key. The loader bounds its memory. */
     private DotKv open() {
         return Connection.open(endpoint.settings(patience)
                         .retry(Retry.FAIL_OVER)
@@ -222,7 +222,8 @@ public final class LoadCommand extends ConsoleCommand {
             console.say(report.brokenInput()
                             .map(broken -> "the input cannot be read any more: " + broken)
                             .orElse(why)
-                    + ". The load is incomplete: continue with --from-line " + report.stoppedAtLine() + ".");
+                    + ". The load is incomplete: continue with --from-line " + report.stoppedAtLine()
+                    + (failed == null ? "." : ", and another file for --failed."));
         }
         show(report);
         int exitCode = exitCode(report);

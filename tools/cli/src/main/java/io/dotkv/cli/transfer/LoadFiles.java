@@ -26,6 +26,7 @@ final class LoadFiles {
     private final Console console;
     private final Path input;
     private final @Nullable Path failed;
+    private @Nullable FileChannel opened;
 
     LoadFiles(Console console, Path input, @Nullable Path failed) {
         this.console = console;
@@ -60,9 +61,9 @@ final class LoadFiles {
                 : FileErrors.writing(failed);
     }
 
-    /** How long the input is; 0 when that is not known. */
+    /** How long the open input is, also if it was moved meanwhile; 0 when that is not known. */
     long sizeBytes() throws IOException {
-        return isStandardInput() ? 0 : Files.size(input);
+        return opened == null ? 0 : opened.size();
     }
 
     /** The input; not when a dump that has not ended writes it. */
@@ -75,6 +76,7 @@ final class LoadFiles {
             channel.close();
             throw new IOException(input + " is being written by a dump; load it when that has ended");
         }
+        opened = Files.isRegularFile(input) ? channel : null;
         return Channels.newInputStream(channel);
     }
 

@@ -27,11 +27,15 @@ import java.util.concurrent.TimeUnit;
  * the object.
  */
 final class Loader {
+    /** An entry in flight takes about three times its line. */
+    private static final long MAX_BYTES_IN_FLIGHT = 32 << 20;
+
     private final LoadSettings settings;
     private final DotKv db;
     private final EntryWriter writer;
     private final ProgressLine watcher;
     private final Map<Bytes, Long> linesInFlight = new HashMap<>();
+    private long bytesInFlight;
     private long startNanos;
     private long loaded;
     private long badLines;
@@ -100,7 +104,7 @@ final class Loader {
         long beganNanos = System.nanoTime();
         var _ = (settings.isStrict() ? writer.writeStrict(entry) : writer.write(entry)).whenComplete((_, thrown) -> {
             if (thrown == null) {
-                acknowledged(entry);
+                acknowledged(line, entry);
             } else {
                 failed(
                         line,
@@ -134,11 +138,15 @@ final class Loader {
 
     /** Waits until the entry may fly; false when the load is stopped before. */
     private synchronized boolean enter(Lines.Line line, Bytes key) throws InterruptedException {
-        while (!stopped && (linesInFlight.size() >= settings.inFlight() || linesInFlight.containsKey(key))) {
+        while (!stopped
+                && (linesInFlight.size() >= settings.inFlight()
+                        || bytesInFlight >= MAX_BYTES_IN_FLIGHT
+                        || linesInFlight.containsKey(key))) {
             wait();
         }
         if (!stopped) {
             linesInFlight.put(key, line.number());
+            bytesInFlight += line.bytes().size();
             nextLine++;
         }
         return !stopped;
@@ -197,10 +205,10 @@ final class Loader {
                 System.nanoTime() - startNanos);
     }
 
-    private synchronized void acknowledged(DumpEntry entry) {
+    private synchronized void acknowledged(Lines.Line line, DumpEntry entry) {
         loaded++;
         lastLoadedNanos = System.nanoTime();
-        leave(entry);
+        leave(line, entry);
     }
 
     /** An entry failed for good. */
@@ -226,10 +234,11 @@ final class Loader {
             stopped |= (hasInput && wasRetriedInVain)
                     || now - lastLoadedNanos >= settings.patience().toNanos();
         }
-        leave(entry);
+        leave(line, entry);
     }
 
-    private void leave(DumpEntry entry) {
+    private void leave(Lines.Line line, DumpEntry entry) {
+        bytesInFlight -= line.bytes().size();
         linesInFlight.remove(entry.key());
         notifyAll();
     }

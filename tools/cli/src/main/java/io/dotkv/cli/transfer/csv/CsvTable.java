@@ -68,6 +68,11 @@ final class CsvTable {
         List<Integer> two = used.size() == 2 ? used : List.of(0, 1);
         int keys = key.orElseGet(() -> other(two, value.orElse(two.getLast())));
         int values = value.orElseGet(() -> other(two, keys));
+        if (keys == values
+                && (options.keyColumn().isEmpty() || options.valueColumn().isEmpty())) {
+            throw new BadCsv(
+                    "keys and values would both be column " + (keys + 1) + ". Give --key-column and --value-column");
+        }
         if (used.size() > 2
                 && (options.keyColumn().isEmpty() || options.valueColumn().isEmpty())) {
             notices.add(
