@@ -25,10 +25,10 @@ RUN echo 'dotkv:x:10001:10001::/var/lib/dotkv:/nonexistent' >/image/etc/passwd \
 COPY . /source
 RUN cd /source \
  && if ! compgen -G 'dotkv-*.tar.gz'; then \
-      apt-get update -qq; \
-      apt-get install -y -qq --no-install-recommends git make maven >/dev/null; \
-      make dist; \
-      cd target/dist; \
+      apt-get update -qq \
+      && apt-get install -y -qq --no-install-recommends git make maven >/dev/null \
+      && make dist \
+      && cd target/dist; \
     fi \
  && tar -x -z -f dotkv-*.tar.gz --strip-components 1 -C /image/opt/dotkv \
  && cd /image/opt/dotkv \
