@@ -1,7 +1,8 @@
 # A class cache holds the classes as they stand after a start. Java loads all of them, so nodes have lib/dotkv.aot, and
 # the other commands the smaller lib/commands.aot. Java passes over a cache without a word unless it is the Java that
 # made it and the jars still have their modification times, which a copy does not keep. So lib/dotkv.aot.txt records the
-# Java, the one time of all jars, and their checksum. Read by bin/dotkv.
+# Java, the one time of all jars, and their checksum. lib/cached.jar has picocli in a form that a cache takes. Read by
+# bin/dotkv.
 
 time_of_jars() {
   date -u -r "$home/lib/dotkv.jar" +%Y%m%d%H%M.%S 2>/dev/null
@@ -45,6 +46,7 @@ use_class_cache() {
   check_class_cache
   if [ -z "$trouble" ]; then
     dotkv_java=("$java" "-XX:AOTCache=$cache" "${dotkv_java[@]:1}")
+    class_path=$home/lib/cached.jar:$class_path
   elif [ -t 2 ] || [ "$command" = version ]; then
     echo "dotkv: commands start slowly, because the class cache does not fit: $trouble. Run: $home/bin/dotkv --make-class-cache" >&2
   fi
@@ -56,7 +58,7 @@ use_class_cache() {
 # a node would compile those methods as this short run did, without optimizing them.
 train() {
   local folder training=("${dotkv_java[@]}" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions
-    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:-AOTRecordTraining -cp "$home/lib/dotkv.jar")
+    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:-AOTRecordTraining -cp "$home/lib/cached.jar:$class_path")
   folder=$(mktemp -d) || return
   unset "${!DOTKV_@}"
   DOTKV_CONTEXT=none "${training[@]}" "-XX:AOTCacheOutput=$cache" -Dio.netty.transport.noNative=false \
@@ -67,7 +69,8 @@ train() {
 
 make_class_cache() {
   local cache=$home/lib/dotkv.aot now said
-  rm -f "$cache" "$cache.txt" "$home/lib/commands.aot" &&
+  rm -f "$cache" "$cache.txt" "$home/lib/commands.aot" "$home/lib/cached.jar" &&
+    said=$("${dotkv_java[@]}" -cp "$class_path" io.dotkv.launcher.CacheableJar "$home/lib/cached.jar" 2>&1) &&
     now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" && said=$(train 2>&1)
   if ! [ -s "$cache" ] || [ -e "$cache.txt" ]; then
     echo "dotkv: $cache could not be made. May this user write there? ${said:-}" >&2

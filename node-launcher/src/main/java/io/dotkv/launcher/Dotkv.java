@@ -1,10 +1,12 @@
 package io.dotkv.launcher;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.dotkv.bench.BenchCommand;
 import io.dotkv.bench.FloorNodeCommand;
 import io.dotkv.cli.Commands;
 import io.dotkv.cli.CompletionCommand;
+import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
@@ -22,9 +24,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -62,7 +66,10 @@ public final class Dotkv implements Runnable, CommandLines {
             String first = typed.isEmpty() ? "" : typed.getFirst();
             // Keys and values may begin with @; a node has options only, and takes them from files.
             boolean isNode = first.equals("node");
-            CommandLine dotkv = commandLine(console, neededFor(typed)).setExpandAtFiles(isNode);
+            List<Class<?>> needed = neededFor(typed);
+            Optional<Thread> warmUp = Commands.callNodes(needed) ? Optional.of(Connection.warmUp()) : Optional.empty();
+            CommandLine dotkv = commandLine(console, needed).setExpandAtFiles(isNode);
+            warmUp.ifPresent(thread -> awaitBeforeCommand(dotkv, thread));
             List<String> all = isNode
                     ? OptionsFile.expand(
                             typed,
@@ -73,6 +80,15 @@ public final class Dotkv implements Runnable, CommandLines {
         } catch (Arguments.NotText | UsageException refused) {
             return commands(console).refuse(String.valueOf(refused.getMessage()), arguments);
         }
+    }
+
+    /** Only the parser runs beside it: two threads that initialize the same classes can block each other. */
+    private static void awaitBeforeCommand(CommandLine dotkv, Thread warmUp) {
+        IExecutionStrategy usual = dotkv.getExecutionStrategy();
+        dotkv.setExecutionStrategy(parsed -> {
+            Uninterruptibles.joinUninterruptibly(warmUp);
+            return usual.execute(parsed);
+        });
     }
 
     @Override

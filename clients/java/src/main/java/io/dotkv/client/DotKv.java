@@ -10,6 +10,7 @@ import io.dotkv.client.call.TraceSampler;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.feeds.Feeds;
 import io.dotkv.client.internal.Caller;
+import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.ClientSettings;
 import io.dotkv.client.internal.TraceStart;
 import io.dotkv.client.keys.Keys;
@@ -123,6 +124,14 @@ public final class DotKv implements AutoCloseable {
     /** The same client, whose calls the nodes trace if the sampler says so. Its calls do not share a stream. */
     public DotKv withTracing(TraceSampler sampler) {
         return new DotKv(caller.intercepted(node -> TraceStart.at(node, sampler)), isBorrowed);
+    }
+
+    /**
+     * Loads the classes of the transport, as the first client of a process otherwise does. A short program can do that on
+     * another thread while it starts. It connects to nothing.
+     */
+    public static void warmUp() {
+        new Channels().close();
     }
 
     /** The timeout of each call. */

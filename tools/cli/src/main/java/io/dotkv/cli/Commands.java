@@ -94,6 +94,13 @@ public final class Commands implements IFactory {
         this.rows = rows;
     }
 
+    /** Whether all of these commands usually call a node. */
+    public static boolean callNodes(List<Class<?>> commands) {
+        return OF_CLIENTS.containsAll(commands)
+                && !commands.contains(CertCommand.class)
+                && !commands.contains(ContextCommand.class);
+    }
+
     /** A program with these commands, whose failures become sentences and exit codes. */
     public CommandLine commandLine(Object program, List<Class<?>> commands) {
         TraceOption trace = new TraceOption();

@@ -45,7 +45,6 @@ public final class Channels implements AutoCloseable {
     private final Sockets sockets = Sockets.best();
     private final boolean pings;
     private final ChannelSecurity credentials;
-    private final long warmUpNanos;
 
     public Channels() {
         this(ChannelSecurity.NONE);
@@ -61,7 +60,7 @@ public final class Channels implements AutoCloseable {
         this.pings = pings;
         ThreadFactory thread = IoThread::new;
         loop = new MultiThreadIoEventLoopGroup(1, thread, sockets.handlers()).next();
-        warmUpNanos = TransportWarmUp.once(loop);
+        TransportWarmUp.once(loop);
     }
 
     private static final class IoThread extends FastThreadLocalThread {
@@ -81,16 +80,6 @@ public final class Channels implements AutoCloseable {
         ManagedChannel channel = open.remove(endpoint);
         if (channel != null) {
             retired.add(channel.shutdown());
-        }
-    }
-
-    /**
-     * The first connection of a process loads the classes of sockets, TLS and HTTP/2. This makes it before any timeout
-     * begins. It waits as long as the warm-up took at most, which tells how slow this machine is.
-     */
-    void connectIfFirst(Endpoint endpoint) {
-        if (warmUpNanos > 0) {
-            TransportWarmUp.connect(to(endpoint), warmUpNanos);
         }
     }
 

@@ -44,7 +44,7 @@ final class Transport {
         nodes = settings.discovery() ? new Discovery(settings.endpoints(), channels) : key -> settings.endpoints();
         pipelines = new Pipelines(this::channel, loop, settings.pipelining());
         admission = new Admission(settings.maxInFlight(), settings.maxPendingBytes(), loop);
-        channels.connectIfFirst(settings.endpoints().get(0));
+        TransportWarmUp.connectIfFirst(() -> channels.to(settings.endpoints().get(0)));
         loop.execute(nodes::start);
     }
 

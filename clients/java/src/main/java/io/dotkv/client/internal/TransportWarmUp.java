@@ -16,6 +16,8 @@ import io.netty.channel.local.LocalChannel;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Loads the classes of a call before the time of the first one begins. On a busy machine that takes seconds, which a
@@ -24,13 +26,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class TransportWarmUp {
     private static final long LONGEST_SECONDS = 60;
     private static final AtomicBoolean DONE = new AtomicBoolean();
+    /** What the warm-up took, until the first connection is made. It tells how slow this machine is. */
+    private static final AtomicLong TOOK_NANOS = new AtomicLong();
 
     private TransportWarmUp() {}
 
-    /** Does nothing after the first time. Returns the nanoseconds that it took, or 0. */
-    static long once(EventLoopGroup loop) {
+    /** Does nothing after the first time. */
+    static void once(EventLoopGroup loop) {
         if (DONE.getAndSet(true)) {
-            return 0;
+            return;
         }
         long startNanos = System.nanoTime();
         ManagedChannel nowhere = NettyChannelBuilder.forAddress(new LocalAddress("dotkv-warm-up"))
@@ -54,11 +58,19 @@ final class TransportWarmUp {
         } finally {
             nowhere.shutdownNow();
         }
-        return System.nanoTime() - startNanos;
+        TOOK_NANOS.set(System.nanoTime() - startNanos);
     }
 
-    /** Returns when a channel has connected or failed to, or after so long. */
-    static void connect(ManagedChannel channel, long patienceNanos) {
+    /**
+     * The first connection of a process loads the classes of sockets, TLS and HTTP/2. This makes it before any timeout
+     * begins. It waits as long as the warm-up took at most.
+     */
+    static void connectIfFirst(Supplier<ManagedChannel> first) {
+        long patienceNanos = TOOK_NANOS.getAndSet(0);
+        if (patienceNanos == 0) {
+            return;
+        }
+        ManagedChannel channel = first.get();
         long endNanos = System.nanoTime() + patienceNanos;
         ConnectivityState state = channel.getState(true);
         while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {

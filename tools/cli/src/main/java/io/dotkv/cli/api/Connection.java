@@ -19,6 +19,20 @@ public final class Connection {
 
     private Connection() {}
 
+    /** Loads the classes of the transport on a thread of its own. */
+    public static Thread warmUp() {
+        return Thread.ofPlatform().daemon().name("dotkv-warm-up").start(() -> {
+            quietLogs();
+            DotKv.warmUp();
+        });
+    }
+
+    /** What the transport warns of, such as an unknown name, is said in a sentence where the call fails. */
+    private static void quietLogs() {
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        TRANSPORT.forEach(logger -> logger.setLevel(Level.SEVERE));
+    }
+
     /** The settings of most commands: the endpoints in their order, each once, by single calls. */
     public static DotKv.Builder to(List<Endpoint> endpoints, Duration timeout, Credentials credentials) {
         return DotKv.builder()
@@ -37,9 +51,7 @@ public final class Connection {
 
     /** A usage error if the certificates cannot be used. */
     public static DotKv open(DotKv.Builder settings) {
-        // What the transport warns of, such as an unknown name, is said in a sentence where the call fails.
-        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-        TRANSPORT.forEach(logger -> logger.setLevel(Level.SEVERE));
+        quietLogs();
         try {
             return settings.build();
         } catch (UncheckedIOException unusable) {
