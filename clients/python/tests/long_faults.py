@@ -36,7 +36,7 @@ class AdditionsTest(unittest.IsolatedAsyncioTestCase):
                         tasks.create_task(self.add(db.types(), numbers))
             took = time.monotonic() - began
             every = db.with_consistency(dotkv.Consistency.ALL).types()
-            counted = [await counts(every, key, ADDITIONS // len(KEYS)) for key in KEYS]
+            counted = await asyncio.gather(*(counts(every, key, ADDITIONS // len(KEYS)) for key in KEYS))
         print(f"{self.done} added in {took:.0f} s, {sum(counted)} counted; the slowest call took {self.slowest:.1f} s")
         self.assertEqual(counted, [ADDITIONS // len(KEYS)] * len(KEYS))
 

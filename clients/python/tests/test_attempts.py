@@ -3,6 +3,7 @@ import pickle
 import unittest
 
 import dotkv
+from dotkv._many import each
 from dotkv._transport.attempts import Attempts, Verdict, verdict
 from dotkv._transport.failure import Code, Failure, Outcome, silence
 from dotkv._transport.in_flight import InFlight
@@ -50,6 +51,18 @@ class AttemptsTest(unittest.TestCase):
         attempts.failed(BROKEN, 50, ends_round=False)
         self.assertEqual(attempts.seconds(50), 5)
         self.assertIsNone(attempts.failed(TOO_FEW, 55, ends_round=False))
+
+    def test_a_write_that_was_not_applied_gets_no_attempt_that_is_too_short(self):
+        self.assertIsNone(Attempts(WRITE, 20, 0).failed(TOO_FEW, 19.9, ends_round=False))
+        self.assertEqual(Attempts(READ, 20, 0).failed(TOO_FEW, 19.9, ends_round=False), 0)
+
+    def test_many_calls_are_not_sent_after_all_in_flight_have_failed(self):
+        async def fail(_):
+            await asyncio.sleep(0)
+            raise dotkv.NotAppliedError("down", "UNAVAILABLE")
+
+        reasons = [error.reason for error in asyncio.run(each(range(10_000), fail))]
+        self.assertEqual((reasons[0], set(reasons[256:]), len(reasons)), ("UNAVAILABLE", {"NOT_SENT"}, 10_000))
 
     def test_an_attempt_gets_more_time_after_it_had_too_little(self):
         attempts = Attempts(READ, 20, 0)

@@ -1,9 +1,11 @@
 import os
 from datetime import UTC, datetime, timedelta
+from unittest import mock
 
 from support import ROOT, ClusterTest, endpoints, eventually
 
 import dotkv
+from dotkv._transport import pipeline
 from dotkv._transport.cluster import partition_of
 
 
@@ -83,6 +85,34 @@ class KeysTest(ClusterTest):
         self.assertEqual([entry.newest for entry in between], [names[2], names[1]])
         keys.delete_many(entry.key for entry in keys.scan(self.key, end=names[10]))
         self.assertEqual(keys.count(self.key, page_size=100), 140)
+
+    def test_an_update_keeps_the_expiry(self):
+        keys, strict = self.db.keys(), self.db.strict()
+        instant = datetime(2100, 1, 1, tzinfo=UTC)
+        keys.put(self.key, "a", expires_at=instant)
+        keys.update(self.key, lambda _: "b")
+        self.assertEqual([value.expires_at for value in keys.get(self.key).stored], [instant])
+        strict.put(self.key, "a", ttl=3600)
+        strict.update(self.key, lambda _: "b")
+        self.assertIsNotNone(strict.get(self.key).ttl)
+
+    def test_what_a_codec_refuses_costs_no_other_key_of_many(self):
+        keys, other = self.db.keys(), self.key + "/binary"
+        with self.assertRaises(TypeError):
+            keys.put_many({self.key: "text", other: 5})
+        self.assertIsNone(keys.get(self.key).newest)
+        self.db.keys(dotkv.BYTES).put_many({self.key: b"text", other: b"\xff"})
+        text, binary = keys.get_many([self.key, other])
+        self.assertEqual((text.newest, binary.reason), ("text", "CODEC"))
+
+    def test_an_idle_pipeline_is_closed_and_opened_again(self):
+        with (
+            mock.patch.object(pipeline, "_IDLE_SECONDS", 0),
+            mock.patch.object(
+                pipeline.Pipeline, "__init__", autospec=True, side_effect=pipeline.Pipeline.__init__
+            ) as opened,
+        ):
+            eventually(lambda: self.db.keys().put(self.key, "a") and opened.call_count > 3)
 
     def test_a_single_call_that_is_refused_has_the_reason_of_the_node(self):
         with self.assertRaises(dotkv.RefusedError) as refused:

@@ -1,6 +1,7 @@
 """Change feeds and history. See docs/guide/feeds.md."""
 
 import enum
+import time
 from collections import deque
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
@@ -9,6 +10,7 @@ from typing import Any, Generic, Self, TypedDict, Unpack
 
 from dotkv._codecs import Codec, K, V
 from dotkv._content import Content, bytes_of, content_of
+from dotkv._errors import NotAppliedError
 from dotkv._pages import Pages
 from dotkv._proto import feed as pb
 from dotkv._resuming import Resuming
@@ -98,6 +100,7 @@ class AsyncWatch(Generic[K, V]):
     def __init__(self, caller: Caller, request: pb.WatchRequest, keys: Codec[K], values: Codec[V]) -> None:
         self._keys = keys
         self._values = values
+        self._timeout = caller.timeout
         self._answers = Resuming(caller, request)
         self._begins_now = request.WhichOneof("start") is None and not request.HasField("since")
         self._unread: deque[pb.WatchResponse] = deque()
@@ -116,11 +119,14 @@ class AsyncWatch(Generic[K, V]):
         self._unread.clear()
 
     async def __aenter__(self) -> Self:
+        deadline = time.monotonic() + self._timeout
         try:
             while self._begins_now and (answer := await self._answers.next()) is not None:
                 self._begins_now = not answer.token
                 if answer.token or answer.changes:
                     self._unread.append(answer)
+                if self._begins_now and time.monotonic() > deadline:
+                    raise NotAppliedError("some partitions have no replica that can be reached", "TOO_FEW_REPLICAS")
         except BaseException:
             await self.close()
             raise

@@ -7,8 +7,9 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mappin
 from datetime import datetime
 from typing import Generic, Self, TypedDict, Unpack
 
-from dotkv._codecs import Codec, K, V
+from dotkv._codecs import BYTES, Codec, K, V
 from dotkv._content import bytes_of
+from dotkv._errors import RefusedError
 from dotkv._key_results import DeleteResult, GetResult, KeyEntry, PutResult, acknowledgement, stored_of
 from dotkv._many import Results, each
 from dotkv._options import WriteOptions, new_id, write_fields
@@ -79,7 +80,12 @@ class AsyncKeys(Generic[K, V]):
             monotonic=monotonic,
             max_answer_bytes=MAX_ANSWER_BYTES,
         )
-        answer = await self._caller.call(_GET, request, raw)
+        try:
+            answer = await self._caller.call(_GET, request, raw)
+        except RefusedError as error:
+            if error.reason in ("FOREIGN_TOKEN", "CONTEXT_FROM_NOWHERE"):
+                self._contexts.forget(raw)
+            raise
         result = GetResult(stored_of(answer.values, self._values), answer.context, tuple(answer.left_out))
         self._contexts.remember(raw, answer.context)
         return result
@@ -125,8 +131,14 @@ class AsyncKeys(Generic[K, V]):
         """Replaces the values of a key by what `function` makes of them, and returns that.
 
         It is called once, with no value, one, or siblings. A concurrent write is not lost: it becomes a sibling.
+        The key keeps its expiry. After an unknown outcome, read the key: another update would call `function` again.
         """
+        if options.get("request_id"):
+            raise ValueError("an update takes no request id: its repetition would be another value")
         found = await self.get(key)
+        ends = [value.expires_at for value in found.stored if value.expires_at]
+        if ends and len(ends) == len(found.stored) and options.get("ttl") is None:
+            options["expires_at"] = options.get("expires_at") or max(ends)
         made = function(found.values)
         value: V = await made if inspect.isawaitable(made) else made
         await self.put(key, value, found.context, **options)
@@ -141,7 +153,10 @@ class AsyncKeys(Generic[K, V]):
     ) -> Results[PutResult]:
         """A result or an error for each entry, in their order. They are written concurrently, and not atomically."""
         pairs = entries.items() if isinstance(entries, Mapping) else entries
-        return each(pairs, lambda pair: self.put(pair[0], pair[1], ttl=ttl))
+        raw = AsyncKeys(self._caller, BYTES, BYTES)
+        raw._contexts = self._contexts
+        encoded = [(self._keys.encode(key), self._values.encode(value)) for key, value in pairs]
+        return each(encoded, lambda pair: raw.put(*pair, ttl=ttl))
 
     def delete_many(self, keys: Iterable[K]) -> Results[DeleteResult]:
         """A result or an error for each key, in their order."""

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from typing import Any, TypeVar
 
-from dotkv._errors import DotKvError
+from dotkv._errors import DotKvError, NotAppliedError, RefusedError
 
 T = TypeVar("T")
 U = TypeVar("U")
@@ -22,16 +22,27 @@ def each(items: Iterable[T], call: Callable[[T], Awaitable[U]]) -> Results[U]:
 
 
 async def _each(items: list[T], call: Callable[[T], Awaitable[U]]) -> list[U | DotKvError]:
-    """The timeout of each call begins when its turn has come."""
+    """The timeout of each call begins when its turn has come. In an outage, the later ones are not sent."""
     waiting = enumerate(items)
     results: dict[int, U | DotKvError] = {}
+    failures_in_a_row = 0
 
     async def work() -> None:
+        nonlocal failures_in_a_row
         for number, item in waiting:
             try:
                 results[number] = await call(item)
+                failures_in_a_row = 0
+            except ValueError as error:
+                results[number] = RefusedError(f"a codec has refused it: {error}", "CODEC")
+            except RefusedError as error:
+                results[number] = error
             except DotKvError as error:
                 results[number] = error
+                failures_in_a_row += 1
+            if failures_in_a_row >= _AT_ONCE:
+                unsent = NotAppliedError("the calls before it have failed, so it was not sent", "NOT_SENT")
+                results.update((later, unsent) for later, _ in waiting)
 
     workers = [asyncio.create_task(work()) for _ in items[:_AT_ONCE]]
     try:

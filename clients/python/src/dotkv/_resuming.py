@@ -21,7 +21,7 @@ _PAUSE_SECONDS = 0.2
 class Resuming:
     """Continues behind the last token through any node, after outages of any length.
 
-    Until it has begun it fails like any call, so that a wrong endpoint is reported.
+    Until it has begun it fails like any call, so that a wrong endpoint is reported. So does one that has an end.
     """
 
     def __init__(self, caller: Caller, request: pb.WatchRequest) -> None:
@@ -29,6 +29,7 @@ class Resuming:
         self._request = request
         self._following: Following[pb.WatchResponse] | None = None
         self._whole_at = 0.0
+        self._stuck_at: float | None = None
         self._has_begun = False
         self._is_over = False
 
@@ -50,7 +51,8 @@ class Resuming:
         try:
             self._following, answer = await self._caller.follow(_WATCH, self._request, _HEARTBEAT_SECONDS)
         except NotAppliedError as error:
-            if not self._is_over and (isinstance(error, RefusedError) or not self._has_begun):
+            outlasts = self._has_begun and not self._request.until_caught_up
+            if not self._is_over and (isinstance(error, RefusedError) or not outlasts):
                 raise
             log.warning("a watch waits for a node: %r", error)
             await asyncio.sleep(_PAUSE_SECONDS)
@@ -77,6 +79,8 @@ class Resuming:
         self._has_begun |= not is_member or bool(answer.token)
         if answer.token and not is_member:
             self._request.token = answer.token
+        if self._request.until_caught_up:
+            self._end_if_stuck(answer)
         if self._request.until_caught_up and answer.caught_up:
             self.close()
         elif not answer.partitions_unavailable:
@@ -84,6 +88,17 @@ class Resuming:
         elif self._following and time.monotonic() - self._whole_at > _UNAVAILABLE_SECONDS:
             # The node may be the one that is cut off.
             self._leave(silence(str(self._following.node.endpoint)))
+
+    def _end_if_stuck(self, answer: pb.WatchResponse) -> None:
+        is_stalled = answer.partitions_stalled == answer.partitions_behind > 0
+        if answer.changes or not (is_stalled or answer.partitions_unavailable):
+            self._stuck_at = None
+        elif self._stuck_at is None:
+            self._stuck_at = time.monotonic()
+        elif time.monotonic() - self._stuck_at >= self._caller.timeout:
+            self.close()
+            reason = "STALLED" if is_stalled else "TOO_FEW_REPLICAS"
+            raise NotAppliedError("the watch has not caught up: some partitions wait for a node that is down", reason)
 
     def _leave(self, failure: Failure | None = None) -> None:
         following, self._following = self._following, None

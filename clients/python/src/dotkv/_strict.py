@@ -90,7 +90,7 @@ class AsyncStrict(Generic[V]):
     async def update(self, key: str, function: Callable[[V | None], V | Awaitable[V]], ttl: Seconds | None = None) -> V:
         """Replaces the value by what `function` makes of it, atomically, and returns that.
 
-        `function` is called again if another has written meanwhile, until the timeout. Like a put, it sets the expiry.
+        `function` is called again if another has written meanwhile, until the timeout. The key keeps its expiry.
         """
         deadline = time.monotonic() + self._caller.timeout
         pause = 0.002
@@ -98,11 +98,12 @@ class AsyncStrict(Generic[V]):
             entry = await self.get(key)
             made = function(entry.value if entry else None)
             value: V = await made if inspect.isawaitable(made) else made
-            if await self.put(key, value, ttl=ttl, if_version=entry.version if entry else 0):
+            kept = entry.ttl if entry and ttl is None else ttl
+            if await self.put(key, value, ttl=kept, if_version=entry.version if entry else 0):
                 return value
             await asyncio.sleep(random.uniform(0, pause))
             pause = min(2 * pause, 0.2)
-        raise NotAppliedError(f"others have changed {key!r} each time before the update", "CONDITION_FAILED")
+        raise NotAppliedError(f"others have changed {key!r} each time before the update", "CONTENDED")
 
     async def next(self, name: str, *, cache: int = 0, after: int = 0) -> int:
         """A number of a sequence that no other call returns. See docs/guide/strict.md#sequences."""

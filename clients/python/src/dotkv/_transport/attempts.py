@@ -47,6 +47,7 @@ class Attempts:
         self._began = now
         self._wait = wait
         self._seconds = max(timeout / 10, min(1, timeout / 3))
+        self._shortest = min(timeout / 2, 0.25)
         self._failures = 0
         self._pause = 0.05
         self._is_round_hopeless = True
@@ -80,7 +81,9 @@ class Attempts:
             pause = max(failure.retry_after, random.uniform(self._pause / 2, self._pause))
             self._pause = min(2 * self._pause, 1.0)
         self._is_round_hopeless |= ends_round
-        return pause if now + pause < self.deadline else None
+        # An attempt that is too short to be answered would make the outcome unknown of a write that was not applied.
+        needed = self._shortest if self._rpc.is_write and not self.was_unknown else 0
+        return pause if now + pause + needed < self.deadline else None
 
     def error(self, request_id: str) -> DotKvError:
         """What to raise. An outcome that was unknown once stays so."""

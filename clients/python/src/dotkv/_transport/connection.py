@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import logging
 import os
 from typing import cast
 
@@ -22,6 +23,11 @@ _GOAWAY = 7
 _TICK_SECONDS = 0.6
 _TICKS_TO_PING = 2
 _TICKS_TO_GIVE_UP = 4
+# On a slow line, a ping waits behind what was written before it.
+_BYTES_PER_TICK = 32 << 10
+
+# At the level of debugging, it would log the headers with the token.
+logging.getLogger("hpack").setLevel(logging.INFO)
 
 
 class Connection(asyncio.Protocol):
@@ -43,6 +49,7 @@ class Connection(asyncio.Protocol):
         self._writing: dict[int, Stream] = {}
         self._is_flush_due = False
         self._quiet_ticks = 0
+        self._unanswered_bytes = 0
         self._is_owed_a_sign = False
         self._ticker: asyncio.TimerHandle | None = None
 
@@ -105,7 +112,7 @@ class Connection(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         """Keeps GOAWAY from h2, which would drop the answers that a stopping node still sends."""
-        self._quiet_ticks = 0
+        self._quiet_ticks = self._unanswered_bytes = 0
         self._is_owed_a_sign = False
         self._input += data
         frames = self._input
@@ -163,7 +170,9 @@ class Connection(asyncio.Protocol):
         except H2Error as error:
             self.close(self._failure(f"has failed: {error!r}"))
             return
-        self._transport.write(self._h2.data_to_send())
+        output = self._h2.data_to_send()
+        self._unanswered_bytes += len(output)
+        self._transport.write(output)
         if self.is_retired and not self._streams:
             self.close()
 
@@ -187,7 +196,7 @@ class Connection(asyncio.Protocol):
             self._quiet_ticks = 0
             return
         self._quiet_ticks += 1
-        if self._quiet_ticks == _TICKS_TO_GIVE_UP:
+        if self._quiet_ticks >= _TICKS_TO_GIVE_UP + self._unanswered_bytes // _BYTES_PER_TICK:
             self.close(Failure(Code.UNAVAILABLE, f"{self.endpoint} does not respond", self.endpoint))
             return
         if self._quiet_ticks == _TICKS_TO_PING:

@@ -77,7 +77,7 @@ class Failure:
         return self
 
 
-CLOSED = Failure(Code.FAILED_PRECONDITION, "the client is closed", is_sent=False, reason="CLOSED")
+CLOSED = Failure(Code.FAILED_PRECONDITION, "the client is closed", is_sent=False, reason="CLIENT_CLOSED")
 
 
 def silence(endpoint: str) -> Failure:

@@ -9,6 +9,8 @@ from dotkv._transport.failure import Code, Failure, silence
 from dotkv._transport.stream import Stream
 
 _GRACE_SECONDS = 1.0
+# An open stream counts against the quota of its user.
+_IDLE_SECONDS = 10.0
 
 
 class Pipeline:
@@ -21,6 +23,7 @@ class Pipeline:
         self._loop = asyncio.get_running_loop()
         self._last_id = 0
         self._waiting: dict[int, tuple[asyncio.Future[Any], asyncio.TimerHandle]] = {}
+        self._idle: asyncio.TimerHandle | None = None
         stream.on_change = self._take
 
     @property
@@ -33,6 +36,9 @@ class Pipeline:
         if self._stream.end is not None:
             answer.set_result(self._stream.end.unsent())
             return answer
+        if self._idle is not None:
+            self._idle.cancel()
+            self._idle = None
         self._last_id += 1
         # The node gives up earlier, so that its failure with the outcome still arrives.
         millis = max(1, int(1000 * (seconds - min(0.1, seconds / 4))))
@@ -59,6 +65,8 @@ class Pipeline:
             for number in list(self._waiting):
                 self._resolve(number, taken)
         self._stream.is_awaited = bool(self._waiting)
+        if not self._waiting and self.is_open and self._idle is None:
+            self._idle = self._loop.call_later(_IDLE_SECONDS, self._stream.finish)
 
     def _deliver(self, response: Any) -> None:
         kind = response.WhichOneof("result")
