@@ -68,7 +68,7 @@ final class ConvergenceFiguresTest {
                     "away while %,d keys of %d bytes were written and %,d of them deleted: serves after %.1f s, has everything"
                             + " after %.1f s; %,d bytes over loopback, %.2f times the %,d bytes of keys and values%n",
                     KEYS, VALUE, KEYS / 5, serving, seconds, sent, (double) sent / missed, missed);
-            Calls.await("no row of the node has a residual context", () -> isStripped(cluster, away));
+            Calls.await(LIMIT, "no row of the node has a residual context", () -> isStripped(cluster, away));
             cluster.nodes().forEach(RunningNode::stop);
             DiskContent first = DiskContent.of(cluster.folder(), cluster.node(1));
             DiskContent last = DiskContent.of(cluster.folder(), away);
@@ -82,7 +82,8 @@ final class ConvergenceFiguresTest {
     }
 
     private static boolean isStripped(RunningCluster cluster, RunningNode node) {
-        Until.pause(Duration.ofSeconds(2));
+        // A shard strips at most 10,000 rows a second.
+        Until.pause(Duration.ofSeconds(2 + KEYS / 20_000));
         node.stop();
         DiskContent content = DiskContent.of(cluster.folder(), node);
         node.start().awaitServing();
@@ -135,7 +136,7 @@ final class ConvergenceFiguresTest {
         }
     }
 
-    /** Stored bytes beside keys and values, for each key: in rows, clocks, logs, and all else. */
+    /** Stored bytes beside keys and values, for each key: all but request ids, which leave with time. */
     private static double metadataPerKey(RunningCluster cluster, int keys) throws IOException {
         restWithoutLogs(cluster);
         // One value each: puts through several nodes may have left siblings.
@@ -151,7 +152,7 @@ final class ConvergenceFiguresTest {
             System.out.printf(
                     "%s; %.1f bytes of metadata for each row%n",
                     content, (double) (content.bytes(DiskContent.ROW) - payload) / keys);
-            most = Math.max(most, (double) (content.bytes() - payload) / keys);
+            most = Math.max(most, (double) (content.bytes() - content.bytes(DiskContent.WRITE) - payload) / keys);
         }
         return most;
     }

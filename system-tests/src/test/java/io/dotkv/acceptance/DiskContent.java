@@ -16,6 +16,7 @@ final class DiskContent {
     static final int ROW = 1;
     static final int LOG = 2;
     static final int RESIDUAL = 5;
+    static final int WRITE = 10;
 
     private final Map<Integer, Long> entries = new TreeMap<>();
     private final Map<Integer, Long> bytes = new TreeMap<>();
