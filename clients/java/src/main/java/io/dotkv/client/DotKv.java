@@ -127,8 +127,8 @@ public final class DotKv implements AutoCloseable {
     }
 
     /**
-     * Loads the classes of the transport, as the first client of a process otherwise does. A short program can do that on
-     * another thread while it starts. It connects to nothing.
+     * Loads the classes of the transport, as the first client of a process otherwise does. A short program can do that
+     * on another thread while it starts. It connects to nothing.
      */
     public static void warmUp() {
         new Channels().close();

@@ -36,6 +36,8 @@ final class Prompt {
 
     /** Runs on the terminal of this process until the person leaves; the exit code. */
     static int run(Console console, ShellSession session) throws IOException, InterruptedException {
+        // Otherwise Ctrl-C comes twice, as a character and as a signal, and the second discards the next line.
+        System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
         try (Terminal terminal = TerminalBuilder.builder()
                 .system(true)
                 .provider(TerminalBuilder.PROP_PROVIDER_FFM)
