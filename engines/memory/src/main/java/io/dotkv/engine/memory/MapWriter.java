@@ -101,7 +101,7 @@ final class MapWriter implements Engine.Changes {
         if (map.pages.usedBytes() + key.length + value.length > limitBytes || !map.versions.hasFreeId()) {
             throw new EngineException("the engine has used up its " + (limitBytes >> 20) + " MiB of memory");
         }
-        int id = map.index.id(hash, key);
+        int id = map.order.isAboveAll(key) ? Versions.NO_ID : map.index.id(hash, key);
         if (id != Versions.NO_ID) {
             map.versions.overwrite(id, key, value);
         } else {

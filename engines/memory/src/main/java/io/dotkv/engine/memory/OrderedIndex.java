@@ -30,6 +30,8 @@ final class OrderedIndex {
             new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
     private @Nullable IndexLeaf finger;
 
+    private byte[] greatest = new byte[0];
+
     /** How many keys in a row were found in the leaf of the finger. */
     private int run;
 
@@ -64,8 +66,17 @@ final class OrderedIndex {
         return found == null ? null : found.getValue();
     }
 
+    /** Whether a key is greater than all that were ever added, as each is while a sorted file is loaded. */
+    boolean isAboveAll(byte[] key) {
+        return Arrays.compareUnsigned(key, greatest) > 0;
+    }
+
     void add(byte[] key, int id) {
         IndexLeaf leaf = find(key);
+        if (isAboveAll(key)) {
+            leaf = leaf.keys < IndexLeaf.ENTRIES - FEW ? leaf : beginAbove(leaf, key);
+            greatest = key.clone();
+        }
         if (leaf.isFull()) {
             makeRoom(leaf, key);
             leaf = find(key);
@@ -103,6 +114,14 @@ final class OrderedIndex {
         }
         finger = leaf;
         return leaf;
+    }
+
+    /** Begins a leaf for a key above all others. That needs no order among those of the last leaf. */
+    private IndexLeaf beginAbove(IndexLeaf last, byte[] key) {
+        byte[] separator = Arrays.copyOf(key, Arrays.mismatch(greatest, key) + 1);
+        IndexLeaf begun = copy(separator, null, 0, new long[0]);
+        replace(last, last, copy(last.low, separator, last.prefix, last.sortedEntries()), begun);
+        return begun;
     }
 
     private void makeRoom(IndexLeaf full, byte[] key) {

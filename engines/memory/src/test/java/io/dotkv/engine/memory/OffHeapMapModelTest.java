@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The map against the tree on the heap, with enough keys to split and merge its indexes and to compact its slabs. */
@@ -58,6 +59,31 @@ class OffHeapMapModelTest {
                 map.write(all, false);
                 assertThat(map.keyCount()).isZero();
                 assertThat(map.usedBytes()).as("what has leaked").isLessThan(8 * Pages.BYTES);
+            }
+        });
+    }
+
+    @Test
+    void keysInAscendingOrderMayBeDeletedAndPutAgainWhileMoreCome() {
+        List<byte[]> keys = IntStream.range(0, KEYS)
+                .mapToObj(OffHeapMapModelTest::key)
+                .sorted(Arrays::compareUnsigned)
+                .toList();
+        Seeds.run(3, random -> {
+            try (OffHeapMap map = new OffHeapMap(1L << 30, 0, random.nextLong())) {
+                Engine tree = new MemoryEngine();
+                for (int end = 600; end < KEYS; end += random.nextInt(600)) {
+                    Engine.Batch batch = new Engine.Batch();
+                    byte[] value = {(byte) end};
+                    keys.subList(end - random.nextInt(600), end).forEach(key -> batch.put(key, value));
+                    if (random.nextInt(3) == 0) {
+                        batch.deleteRange(keys.get(end - random.nextInt(600)), LAST);
+                    }
+                    map.write(batch, false);
+                    tree.write(batch, false);
+                    compare(map, tree, random);
+                }
+                compareAll(map, tree);
             }
         });
     }
