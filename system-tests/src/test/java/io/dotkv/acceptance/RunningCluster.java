@@ -41,6 +41,8 @@ final class RunningCluster implements AutoCloseable {
         try {
             nodes.forEach(start);
             nodes.forEach(RunningNode::awaitServing);
+            // A node serves before its own storage confirms writes, which a write at ALL needs.
+            nodes.forEach(node -> Calls.await(node.name() + " has its boot", node::hasBoot));
         } catch (AssertionError notInTime) {
             close();
             throw notInTime;

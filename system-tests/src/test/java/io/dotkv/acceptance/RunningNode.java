@@ -9,6 +9,7 @@ import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.Health;
 import io.dotkv.proto.cluster.v1.Member;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
+import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -113,6 +114,10 @@ final class RunningNode implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             return false;
         }
+    }
+
+    boolean hasBoot() {
+        return storage().describe(DescribeRequest.getDefaultInstance()).getBoot() > 0;
     }
 
     /** A member as this node sees it; an empty one when it knows none of that name. */
