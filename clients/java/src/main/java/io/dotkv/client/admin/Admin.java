@@ -21,7 +21,7 @@ import io.dotkv.client.call.Endpoint;
 public final class Admin {
     private final AsyncAdmin async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public Admin(AsyncAdmin async) {
         this.async = async;
     }

@@ -12,7 +12,7 @@ import io.dotkv.client.internal.Caller;
 public final class AsyncAdmin {
     private final Caller caller;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public AsyncAdmin(Caller caller) {
         this.caller = caller;
     }

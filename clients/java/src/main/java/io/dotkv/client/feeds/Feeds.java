@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 public final class Feeds<K, V> {
     private final AsyncFeeds<K, V> async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public Feeds(Caller caller, Codec<K> keys, Codec<V> values) {
         this.async = new AsyncFeeds<>(caller, keys, values);
     }

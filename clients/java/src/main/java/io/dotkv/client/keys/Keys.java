@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 public final class Keys<K, V> {
     private final AsyncKeys<K, V> async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public Keys(Caller caller, Codec<K> keys, Codec<V> values) {
         this(new AsyncKeys<>(caller, new KeySettings<>(keys, values), Session.NONE));
     }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 public final class Locks {
     private final AsyncLocks async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public Locks(Caller caller) {
         this.async = new AsyncLocks(caller);
     }

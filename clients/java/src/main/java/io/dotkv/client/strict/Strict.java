@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class Strict<V> {
     private final AsyncStrict<V> async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public Strict(Caller caller, Codec<V> values) {
         this.async = new AsyncStrict<>(caller, values);
     }

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 public final class Types<K, V> {
     private final AsyncTypes<K, V> async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public Types(Caller caller, Codec<K> keys, Codec<V> values) {
         this(new AsyncTypes<>(caller, new KeySettings<>(keys, values)));
     }

@@ -18,7 +18,7 @@ public final class AsyncBackupAdmin {
     private final long bytesPerSecond;
     private final BackupListener listener;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public AsyncBackupAdmin(Caller caller) {
         this(caller, Duration.ofMinutes(2), 64 << 20, BackupListener.NONE);
     }

@@ -17,7 +17,7 @@ import java.time.Duration;
 public final class BackupAdmin {
     private final AsyncBackupAdmin async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public BackupAdmin(AsyncBackupAdmin async) {
         this.async = async;
     }

@@ -49,7 +49,7 @@ public final class AsyncClusterAdmin {
 
     private final Caller caller;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public AsyncClusterAdmin(Caller caller) {
         this.caller = caller;
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class ClusterAdmin {
     private final AsyncClusterAdmin async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public ClusterAdmin(AsyncClusterAdmin async) {
         this.async = async;
     }

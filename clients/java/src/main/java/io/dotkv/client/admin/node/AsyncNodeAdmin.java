@@ -42,7 +42,7 @@ public final class AsyncNodeAdmin {
 
     private final Caller caller;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public AsyncNodeAdmin(Caller caller, Endpoint node) {
         this.caller = caller.at(List.of(node));
     }

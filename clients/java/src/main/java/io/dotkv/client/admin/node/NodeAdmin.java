@@ -7,7 +7,7 @@ import java.util.Map;
 public final class NodeAdmin {
     private final AsyncNodeAdmin async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public NodeAdmin(AsyncNodeAdmin async) {
         this.async = async;
     }

@@ -43,7 +43,7 @@ public final class AsyncSecurityAdmin {
 
     private final Caller caller;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public AsyncSecurityAdmin(Caller caller) {
         this.caller = caller;
     }

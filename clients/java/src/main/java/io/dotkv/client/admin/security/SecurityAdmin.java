@@ -18,7 +18,7 @@ import java.util.List;
 public final class SecurityAdmin {
     private final AsyncSecurityAdmin async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public SecurityAdmin(AsyncSecurityAdmin async) {
         this.async = async;
     }

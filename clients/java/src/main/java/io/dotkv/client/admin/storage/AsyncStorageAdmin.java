@@ -27,7 +27,7 @@ public final class AsyncStorageAdmin {
     private final Caller caller;
     private final Endpoint node;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public AsyncStorageAdmin(Caller caller, Endpoint node) {
         this.caller = caller.at(List.of(node));
         this.node = node;

@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class StorageAdmin {
     private final AsyncStorageAdmin async;
 
-    /** @hidden No part of the API. */
+    /** No part of the API. */
     public StorageAdmin(AsyncStorageAdmin async) {
         this.async = async;
     }
