@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("acceptance")
 class DamagedFileTest {
     @Test
+    @Tag("soak")
     void aFlippedByteIsFoundByAScrubAndMendedByARestart() throws IOException {
         byte[] value = new byte[100_000];
         new Random(1).nextBytes(value);

@@ -90,6 +90,7 @@ final class DemoTest {
     }
 
     @Test
+    @Tag("soak")
     void aNodeIsKilledStartedAgainByThePrintedCommandAndStoppedWithTheRest() throws Exception {
         Process demo = startDemo();
         Path data = Path.of(said("data in ([^,]*),"));

@@ -116,6 +116,7 @@ final class InterruptedCommandsTest {
     }
 
     @Test
+    @Tag("soak")
     void aSimulationShowsWhatItHasRun() throws IOException {
         Stopped stopped =
                 Stopped.at(InterruptedCommandsTest::hasTwoRuns, "sim", "--trace", "--nodes", "1", "--seconds", "300");

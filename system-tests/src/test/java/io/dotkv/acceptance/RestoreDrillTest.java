@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * names, one more node and other partitions.
  */
 @Tag("acceptance")
+@Tag("soak")
 @Order(1)
 final class RestoreDrillTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

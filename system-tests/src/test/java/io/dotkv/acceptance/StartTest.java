@@ -77,6 +77,7 @@ final class StartTest {
     }
 
     @Test
+    @Tag("soak")
     void aNodeServesAndStopsAlthoughNobodyReadsItsLog(@TempDir Path folder) throws Exception {
         String pipe = folder.resolve("n1.log").toString();
         assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();

@@ -18,6 +18,7 @@ final class TakenAddressTest {
     private Path folder;
 
     @Test
+    @Tag("soak")
     void aNodeDoesNotUseTheStorageOfAnotherAtTheAddressOfItsOwn() {
         int port = RunningNode.freePort();
         try (RunningNode storage = new RunningNode("s1", port, folder, "--services", "storage");

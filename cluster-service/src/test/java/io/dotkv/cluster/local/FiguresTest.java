@@ -107,6 +107,7 @@ class FiguresTest {
     }
 
     @Test
+    @Tag("soak")
     void starvedNodesKillNobodyWithLifeguardAndManyWithout() {
         double hours = FULL ? STARVED_HOURS : 0.03;
         double hoursOff = FULL ? Math.min(1, STARVED_HOURS) : 0.03;

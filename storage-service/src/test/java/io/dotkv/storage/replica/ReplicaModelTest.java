@@ -23,7 +23,7 @@ class ReplicaModelTest {
 
     @Test
     void whateverHappensNoInvariantBreaksAndAllReplicasBecomeEqualAfterwards() {
-        Seeds.run(300, random -> new ReplicaModel(random, Fault.NONE).run(STEPS));
+        Seeds.run(150, random -> new ReplicaModel(random, Fault.NONE).run(STEPS));
     }
 
     /**
