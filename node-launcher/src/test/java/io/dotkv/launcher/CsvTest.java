@@ -48,6 +48,9 @@ class CsvTest extends RealNodeTest {
                 Arguments.of("sep=|\nkey|value\na|1,2;3\n", "", "a=1,2;3 "),
                 Arguments.of("Stock of May,,\n\nvalue,note,key\n1,x,a\n5\" disk,,b", "", "a=1 b=5\" disk "),
                 Arguments.of("id,name\n1,Ann\n2,Bob\n", "", "1=Ann 2=Bob "),
+                Arguments.of("price,key\n5,k/1\n5,k/2\n", "", "k/1=5 k/2=5 "),
+                Arguments.of("value,id\n5,k/1\n5,k/2\n", "", "k/1=5 k/2=5 "),
+                Arguments.of("key,value\na,x\ty\nb,x\tz\n", "", "a=x=y b=x=z "),
                 Arguments.of("{t}user:1,Ann,\n{t}user:2,,\n", "", "{t}user:1=Ann {t}user:2= "),
                 Arguments.of("sku;name;price\nx;Nut;1,5\n", "--key-column Name --value-column 3", "Nut=1,5 "),
                 Arguments.of("May, 2026\nann,admin\n", "--skip-lines 1 --no-header --key-column 2", "admin=ann "),
@@ -66,6 +69,8 @@ class CsvTest extends RealNodeTest {
         return Stream.of(
                 Arguments.of("a;1,5\nb;2,5\n", "", "--delimiter comma or --delimiter semicolon"),
                 Arguments.of("Stock, May\na;1,5\nb;2,5\n", "", "--delimiter comma or --delimiter semicolon"),
+                Arguments.of("a;1,5\nb;2,5\nc;3,5\nnet, in EUR\n", "", "--delimiter comma or --delimiter semicolon"),
+                Arguments.of("key,value\na,1\n", "--skip-lines 10", "no row below line 10"),
                 Arguments.of("ann,admin\nbob,user\n", "", "line 1 may be a header or data"),
                 Arguments.of("name,Ann\nage,30\nheight,180\n", "", "Give --header or --no-header"),
                 Arguments.of("id,name,city\n1,Ann,Oslo\n", "", "3 \"city\". Give --key-column and --value-column"),

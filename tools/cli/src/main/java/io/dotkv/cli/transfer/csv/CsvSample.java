@@ -19,6 +19,7 @@ public final class CsvSample {
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_ROWS = 1000;
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n|\r|\n");
+    private static final Pattern USUAL_HEADER = Pattern.compile("(?i)key[,;]value[\r\n]");
     private static final Pattern SEP_LINE = Pattern.compile(
             "(?i)(?:sep=([\t\\p{Punct}&&[^\"]])[,;\t]*|\"sep=([\t\\p{Punct}&&[^\"]])\")(?:\r\n|\r|\n|\\z)");
 
@@ -46,6 +47,9 @@ public final class CsvSample {
      * @param isNamed whether the name of the file says so
      */
     public boolean looksLikeCsv(boolean isNamed) throws IOException {
+        if (USUAL_HEADER.matcher(text).lookingAt()) {
+            return true;
+        }
         boolean saysSo = isNamed || SEP_LINE.matcher(text).lookingAt();
         for (byte delimiter : new byte[] {',', ';'}) {
             List<CsvRow> rows = rows(0, delimiter);
@@ -73,6 +77,9 @@ public final class CsvSample {
         List<CsvRow> rows = rows(start, delimiter);
         if (rows.isEmpty() && isPartial()) {
             throw new BadCsv("the input has no row within its first " + MAX_BYTES + " bytes");
+        }
+        if (rows.isEmpty() && options.skippedLines() > 0) {
+            throw new BadCsv("the input has no row below line " + options.skippedLines() + ". Check --skip-lines");
         }
         checkEncoding(rows);
         CsvTable table = new CsvTable(rows, options);
@@ -107,6 +114,9 @@ public final class CsvSample {
                 most = split;
             }
         }
+        if (best.equals(List.of((byte) ',')) && 2 * count(rows(start, (byte) ','), CsvSample::mayBeDecimal) > most) {
+            best.add((byte) ';');
+        }
         if (best.size() > 1) {
             throw new BadCsv("the rows can be split at "
                     + best.stream().map(Delimiter::name).collect(Collectors.joining(" or at "))
@@ -119,6 +129,11 @@ public final class CsvSample {
                     + " column of keys and one of values; give --delimiter if another character is between them");
         }
         return best.getFirst();
+    }
+
+    /** Whether the first comma of a row stands between digits, behind a semicolon. */
+    private static boolean mayBeDecimal(CsvRow row) {
+        return row.text(0).matches("(?s).*;[^;]*[0-9]") && row.text(1).matches("(?s)[0-9].*");
     }
 
     private void checkEncoding(List<CsvRow> rows) throws BadCsv {

@@ -51,13 +51,16 @@ final class CsvTable {
         }
         Optional<CsvRow> named = namedHeader();
         CsvRow first = named.isPresent() ? belowTitles(named.get()) : firstOfTable();
+        return columns(first, named.isPresent() || options.header().orElse(false));
+    }
+
+    private Columns columns(CsvRow first, boolean hasNames) throws BadCsv {
         List<CsvRow> table = rows.subList(rows.indexOf(first), rows.size());
         List<Integer> used = IntStream.range(0, first.width())
                 .filter(column ->
                         table.stream().anyMatch(row -> !row.text(column).isEmpty()))
                 .boxed()
                 .toList();
-        boolean hasNames = named.isPresent() || options.header().orElse(false);
         Optional<Integer> key = column(options.keyColumn(), "key", first, hasNames);
         Optional<Integer> value = column(options.valueColumn(), "value", first, hasNames);
         if ((key.isEmpty() || value.isEmpty()) && used.size() > 2) {
@@ -78,8 +81,11 @@ final class CsvTable {
             notices.add(
                     "only the columns " + (keys + 1) + " and " + (values + 1) + " of " + used.size() + " are loaded.");
         }
-        boolean hasHeader = hasNames || (options.header().isEmpty() && isHeader(table, keys, values));
-        return new Columns(hasHeader ? Optional.of(first) : Optional.empty(), keys, values, first.width());
+        if (!hasNames && options.header().isEmpty() && isHeader(table, keys, values)) {
+            // One of its two columns may be named key or value.
+            return columns(first, true);
+        }
+        return new Columns(hasNames ? Optional.of(first) : Optional.empty(), keys, values, first.width());
     }
 
     private static int other(List<Integer> two, int one) {
