@@ -25,6 +25,7 @@ class AttemptsTest(unittest.TestCase):
             (TOO_FEW, Verdict.NOT_APPLIED, Verdict.NOT_APPLIED),
             (INVALID, Verdict.REFUSED, Verdict.REFUSED),
             (Failure(Code.RESOURCE_EXHAUSTED, ""), Verdict.NOT_APPLIED, Verdict.NOT_APPLIED),
+            (Failure(Code.RESOURCE_EXHAUSTED, "gRPC message exceeds maximum size 9"), Verdict.REFUSED, Verdict.REFUSED),
             (Failure(Code.ABORTED, "", reason="TOO_MANY_BYTES"), Verdict.UNKNOWN_OUTCOME, Verdict.NOT_APPLIED),
             (Failure(Code.INTERNAL, ""), Verdict.UNKNOWN_OUTCOME, Verdict.DEFECT),
             (Failure(Code(99), ""), Verdict.UNKNOWN_OUTCOME, Verdict.DEFECT),

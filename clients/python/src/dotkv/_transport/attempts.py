@@ -26,6 +26,8 @@ def verdict(failure: Failure, is_write: bool) -> Verdict:
     """What a node says of a write holds. If it says nothing, only a write that was never sent is not applied."""
     if failure.outcome is Outcome.UNKNOWN:
         return Verdict.UNKNOWN_OUTCOME
+    if failure.code is Code.RESOURCE_EXHAUSTED and "gRPC message exceeds maximum size" in failure.message:
+        return Verdict.REFUSED
     if failure.code is Code.RESOURCE_EXHAUSTED or failure.reason in ("NO_CLUSTER", "NO_CLUSTER_YET"):
         return Verdict.NOT_APPLIED
     if failure.code not in _PASSING and failure.code not in _DEFECTS:

@@ -85,6 +85,10 @@ public final class CallFailed extends Exception {
             return RetryDecision.UNKNOWN_OUTCOME;
         }
         boolean harmless = kind == Kind.READ || !sent || told == Outcome.NOT_APPLIED;
+        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                && String.valueOf(status.getDescription()).startsWith("gRPC message exceeds maximum size")) {
+            return RetryDecision.REFUSED;
+        }
         return switch (status.getCode()) {
             case INVALID_ARGUMENT,
                     FAILED_PRECONDITION,

@@ -49,6 +49,13 @@ class AttemptsTest {
                 .isEqualTo(RetryDecision.NOT_APPLIED);
     }
 
+    @Test
+    void aMessageThatIsTooLargeIsRefused() {
+        Status large =
+                Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size 67108864: 73400329");
+        assertThat(failure(Kind.WRITE, true, large).verdict()).isEqualTo(RetryDecision.REFUSED);
+    }
+
     private Attempts attempts(RetryPolicy policy, long patienceMillis) {
         return new Attempts(policy, ENDPOINTS, turn, Duration.ofMillis(patienceMillis), nowNanos);
     }
