@@ -104,6 +104,20 @@ class ShellTest extends RealNodeTest {
     }
 
     @Test
+    void itFollowsItsContextWhenThatIsReplacedAndStaysWhenItIsRemoved() {
+        String node = endpoints().split(",", -1)[1];
+        String script = """
+                context add own -e localhost:1
+                context use own
+                context add own -e %s --replace
+                put a 1
+                context remove own
+                delete a
+                """;
+        assertThat(shell(0, script.formatted(node), "").err()).isEqualTo("dotkv: the shell stays with " + node + ".\n");
+    }
+
+    @Test
     void itFollowsTheContextThatItIsToldToUse() {
         String second = endpoints().split(",", -1)[1];
         Run run = shell(0, "delete a\ncontext add two -e " + second + "\ncontext use two\ndelete a\n", "");

@@ -28,6 +28,9 @@ public record HostPort(String host, int port) {
         if (host.equals("*")) {
             return host;
         }
+        if (host.contains("://")) {
+            throw new IllegalArgumentException("'" + text + "' is a URL; write host:port");
+        }
         if (host.indexOf(':') >= 0 && !(host.startsWith("[") && host.endsWith("]"))) {
             throw new IllegalArgumentException(
                     "'" + text + "' has too many colons; an IPv6 address stands in brackets: [::1]:3001");

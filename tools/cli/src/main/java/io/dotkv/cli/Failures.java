@@ -19,6 +19,7 @@ import java.io.InterruptedIOException;
 import java.io.PrintWriter;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -146,6 +147,8 @@ final class Failures implements IExecutionExceptionHandler {
             case OutputLost _ -> ExitCode.OUTPUT_LOST; // the console tells it at the end
             case BackupException failure ->
                 tell(command, ExitCode.REFUSED, "BACKUP", NOT_APPLIED, String.valueOf(failure.getMessage()));
+            case FileSystemException failure ->
+                tell(command, ExitCode.INTERNAL, "IO", NOT_APPLIED, failure.getMessage() + FileErrors.behind(failure));
             case IOException failure ->
                 tell(
                         command,

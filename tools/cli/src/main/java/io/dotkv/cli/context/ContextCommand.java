@@ -57,10 +57,18 @@ public final class ContextCommand extends GroupCommand {
         @Spec
         private CommandSpec command = CommandSpec.create();
 
+        @Nullable
+        String changed;
+
         @Override
         public final Integer call() throws IOException {
             run(new ContextStore(console));
             return ExitCode.OK;
+        }
+
+        /** Whether it has stored or removed this context. */
+        public final boolean hasChanged(String context) {
+            return context.equals(changed);
         }
 
         abstract void run(ContextStore store) throws IOException;
@@ -106,7 +114,6 @@ public final class ContextCommand extends GroupCommand {
 
         @Override
         void run(ContextStore store) throws IOException {
-            refuse(store.has(name) && !replaces, "there is a context " + name + " already; add --replace");
             refuse(
                     tokenFile != null && certs == null,
                     "a token is sent over TLS only; add --certs with the folder of ca.crt");
@@ -115,7 +122,8 @@ public final class ContextCommand extends GroupCommand {
             }
             // Not named, since it may be a token that was given by mistake.
             refuse(tokenFile != null && !Files.isRegularFile(tokenFile), "--token-file must name a file that exists");
-            store.write(new NamedContext(name, endpoints(), absolute(certs), absolute(tokenFile)));
+            store.write(new NamedContext(name, endpoints(), absolute(certs), absolute(tokenFile)), replaces);
+            changed = name;
             console.out().println("The context " + name + " is stored. \"dotkv context use " + name + "\" selects it.");
         }
 
@@ -246,6 +254,7 @@ public final class ContextCommand extends GroupCommand {
         void run(ContextStore store) throws IOException {
             boolean isCurrent = store.current().equals(Optional.of(name));
             store.remove(name);
+            changed = name;
             console.out()
                     .println("The context " + name + " is removed."
                             + (isCurrent ? " There is no current context." : ""));

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -64,7 +65,7 @@ public final class ContextStore {
         if (name.equals(NONE)) {
             Files.deleteIfExists(currentFile(folder()));
         } else {
-            replace(currentFile(folder()), read(name).name() + "\n");
+            store(currentFile(folder()), read(name).name() + "\n", true);
         }
     }
 
@@ -83,7 +84,7 @@ public final class ContextStore {
         }
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return folder.isPresent() && name.matches(NAME) && Files.exists(file(name));
     }
 
@@ -111,7 +112,7 @@ public final class ContextStore {
         }
     }
 
-    void write(NamedContext context) throws IOException {
+    void write(NamedContext context, boolean replaces) throws IOException {
         refuse(
                 !context.name().matches(NAME) || context.name().equals(NONE),
                 "the name of a context has up to 64 letters, digits, dots, dashes and underscores, begins with a"
@@ -122,7 +123,12 @@ public final class ContextStore {
         context.tokenFile().ifPresent(path -> settings.setProperty(TOKEN_FILE, path.toString()));
         StringWriter text = new StringWriter();
         settings.store(text, null);
-        replace(file(context.name()), text.toString());
+        try {
+            store(file(context.name()), text.toString(), replaces);
+        } catch (FileAlreadyExistsException taken) {
+            refuse(has(context.name()), "there is a context " + context.name() + " already; add --replace");
+            throw taken;
+        }
     }
 
     /** The current context is given up first, so that a crash leaves no name without its context. */
@@ -169,12 +175,16 @@ public final class ContextStore {
     }
 
     /** A temporary file is private from its beginning. */
-    private void replace(Path file, String text) throws IOException {
+    private void store(Path file, String text, boolean replaces) throws IOException {
         PrivateFiles.createFolders(contexts());
         Path fresh = Files.createTempFile(contexts(), ".", ".new");
         try {
             Files.writeString(fresh, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            if (replaces) {
+                Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            } else {
+                Files.move(fresh, file);
+            }
         } finally {
             Files.deleteIfExists(fresh);
         }

@@ -9,6 +9,7 @@ import io.dotkv.cli.api.Mixins;
 import io.dotkv.cli.api.Screen;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.context.CommandTarget;
+import io.dotkv.cli.context.ContextCommand.StoreCommand;
 import io.dotkv.cli.context.ContextCommand.UseContextCommand;
 import io.dotkv.cli.context.ContextOption;
 import io.dotkv.cli.context.ContextStore;
@@ -108,6 +109,10 @@ final class ShellSession implements AutoCloseable {
         }
         hasMissedContext |= last.getCommand() instanceof UseContextCommand;
         int code = usual.execute(parsed);
+        if (last.getCommand() instanceof StoreCommand done
+                && target.context().filter(done::hasChanged).isPresent()) {
+            return followOwnContext();
+        }
         Optional<String> used = last.getCommand() instanceof UseContextCommand use ? use.used() : Optional.empty();
         return used.isPresent() ? switchTo(used.get()) : code;
     }
@@ -115,6 +120,17 @@ final class ShellSession implements AutoCloseable {
     private static boolean isOutsideOnly(ParseResult command) {
         String name = command.commandSpec().name();
         return OUTSIDE_ONLY.contains(name) || (name.equals("lock") && command.hasMatchedPositional(1));
+    }
+
+    /** After its context was replaced or removed. It never falls back to another cluster by itself. */
+    private int followOwnContext() {
+        if (new ContextStore(console).has(name())) {
+            hasMissedContext = true;
+            return switchTo(name());
+        }
+        target = new CommandTarget(Optional.empty(), target.endpoints(), target.credentials(), target.client());
+        console.say("the shell stays with " + name() + ".");
+        return ExitCode.OK;
     }
 
     private int switchTo(String context) {
