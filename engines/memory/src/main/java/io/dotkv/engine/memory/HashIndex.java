@@ -20,6 +20,7 @@ final class HashIndex {
     private static final int SPLIT_ABOVE = SLOTS * 11 / 16;
     private static final int MERGE_BELOW = SLOTS / 4;
     private static final int MOST_DEPTH = Integer.SIZE - Integer.numberOfTrailingZeros(SLOTS);
+    private static final int SLOTS_IN_A_LINE = 8;
     private static final long EMPTY = 0;
     private static final long TOMBSTONE = 1;
     private static final long ODD = 0x9e3779b97f4a7c15L;
@@ -92,11 +93,12 @@ final class HashIndex {
         return Pages.NONE;
     }
 
-    /** Reads the first slot of a hash, so that it is in the processor's cache. */
+    /** Reads the first two lines that a probe may need, so that they are in the processor's cache. */
     void prefetch(int hash) {
         Table table = tableOf(hash);
         if (table.address != Pages.NONE) {
-            var _ = Pages.acquire(pages.at(table.address), offset(hash));
+            MemorySegment page = pages.at(table.address);
+            var _ = Pages.acquire(page, offset(hash)) + Pages.acquire(page, offset(hash + SLOTS_IN_A_LINE));
         }
     }
 
