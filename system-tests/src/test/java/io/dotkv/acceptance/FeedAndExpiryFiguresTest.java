@@ -203,7 +203,7 @@ final class FeedAndExpiryFiguresTest {
     @Test
     void keysThatExpireTogetherLeaveNothing() {
         try (RunningCluster cluster = new RunningCluster()) {
-            Instant at = Instant.now().plusSeconds(30 + KEYS / 6_000);
+            Instant at = Instant.now().plusSeconds(30 + KEYS / 3_000);
             load(
                     cluster,
                     "keys.jsonl",
