@@ -113,8 +113,8 @@ class ShellTest extends RealNodeTest {
                 put a 1
                 context remove own
                 delete a
-                """;
-        assertThat(shell(0, script.formatted(node), "").err()).isEqualTo("dotkv: the shell stays with " + node + ".\n");
+                """.formatted(node);
+        assertThat(shell(0, script, "").err()).isEqualTo("dotkv: the shell stays with " + node + ".\n");
     }
 
     @Test
