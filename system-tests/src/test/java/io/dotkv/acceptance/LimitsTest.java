@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every limit that a client can meet, at the limit and one above, through clients that nobody has configured. */
 @Tag("acceptance")
+@Tag("soak")
 final class LimitsTest {
     private static final int MIB = 1 << 20;
     private static final int MAX_VALUE = 6 * MIB;
