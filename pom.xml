@@ -19,6 +19,7 @@
   <!-- A module depends only on modules further up in this list. -->
   <modules>
     <module>foundation/kernel</module>
+    <module>foundation/commands</module>
     <module>proto</module>
     <module>foundation/net</module>
     <module>foundation/wire</module>
@@ -38,6 +39,7 @@
     <module>node/discovery</module>
     <module>node/security</module>
     <module>node/telemetry</module>
+    <module>node/redis</module>
     <module>node/logging</module>
     <module>simulation</module>
     <module>node-launcher</module>
@@ -207,6 +209,16 @@
       <dependency>
         <groupId>io.dotkv</groupId>
         <artifactId>discovery</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>redis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,6 +16,14 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>commands</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>proto</artifactId>
     </dependency>
     <dependency>

@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>commands</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>storage-service</artifactId>
     </dependency>
     <dependency>

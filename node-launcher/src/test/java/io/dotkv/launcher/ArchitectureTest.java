@@ -52,6 +52,7 @@ class ArchitectureTest {
         "io.dotkv.server..",
         "io.dotkv.security..",
         "io.dotkv.telemetry..",
+        "io.dotkv.redis..",
         "io.dotkv.launcher..",
     };
 
@@ -99,13 +100,14 @@ class ArchitectureTest {
     /** For each package of a module, which others it may know. */
     private static final Map<String, String> BELOW = Map.ofEntries(
             entry("kernel", ""),
+            entry("commands", "kernel"),
             entry("net", ""),
             entry("wire", "kernel proto net"),
             entry("tls", "kernel proto net wire"),
-            entry("storage", "kernel proto net wire"),
+            entry("storage", "kernel commands proto net wire"),
             entry("gossip", "kernel proto net wire"),
             entry("cluster", "kernel proto net wire gossip"),
-            entry("replication", "kernel proto net wire storage cluster"),
+            entry("replication", "kernel commands proto net wire storage cluster"),
             entry("node", "kernel storage gossip cluster replication"),
             entry("engine.journal", "kernel storage"),
             entry("engine.rocksdb", "kernel storage engine.journal"),
@@ -115,15 +117,16 @@ class ArchitectureTest {
             entry("cli", "kernel proto net wire tls client"),
             entry("bench", "proto client cli"),
             entry("server", "kernel proto net wire tls"),
+            entry("redis", "kernel commands proto net wire tls storage cluster replication server security"),
             entry("discovery", "net wire tls"),
             entry("security", "kernel proto net wire tls cluster replication server"),
             entry("telemetry", "kernel proto net wire tls storage gossip cluster replication server security"),
             entry(
                     "simulation",
-                    "kernel storage gossip cluster replication node engine.journal engine.memory engine.log"),
+                    "kernel commands storage gossip cluster replication node engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
-                    "kernel proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
+                    "kernel commands redis proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
 
     /** They have only generated classes, a resource, or tests. */
     private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "node/logging", "system-tests");

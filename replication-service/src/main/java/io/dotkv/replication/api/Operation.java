@@ -24,6 +24,7 @@ public sealed interface Operation<R>
                 Operation.Explain,
                 Operation.Session,
                 Operation.Invalid,
+                RunCommands,
                 BatchOperation,
                 StrictOperation,
                 LockOperation,

@@ -13,6 +13,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.backup.BackupOperations;
@@ -69,6 +70,7 @@ public final class LocalClientApi implements ClientApi {
                     Operation.Scan _,
                     Operation.Explain _,
                     FeedOperation<?> _ -> Result.refused(RESERVED);
+            case RunCommands _ -> Result.refused(RESERVED);
             case StrictOperation<?> onGroup -> strict.begin(caller, onGroup);
             case LockOperation<?> lock -> locks.begin(lock);
             case BackupOperation<?> backup -> backups.begin(backup);

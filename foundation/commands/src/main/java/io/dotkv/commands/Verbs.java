@@ -1,0 +1,51 @@
+package io.dotkv.commands;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The table of all verbs. */
+public final class Verbs {
+
+    /** Does nothing but take or renew the latch of its key, for a transaction. */
+    public static final Verb HOLD = new Verb(".hold", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+
+    /** The same with the latch of the key's {@code {tag}}, or of the key if it has none. */
+    public static final Verb HOLD_TAG = new Verb(".holdtag", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+
+    /** Gives up the latch of its key. */
+    public static final Verb RELEASE = new Verb(".release", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+
+    /** Gives up the latch that {@link #HOLD_TAG} took. */
+    public static final Verb RELEASE_TAG = new Verb(".releasetag", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+
+    /** Replies with {@link io.dotkv.kernel.collections.KeyState#version}. */
+    public static final Verb VERSION = new Verb(
+            ".version", 2, Verb.Effect.READ, (_, slot) -> Reply.of(slot.state().version()));
+
+    private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
+
+    static {
+        Stream.of(List.of(HOLD, HOLD_TAG, RELEASE, RELEASE_TAG, VERSION))
+                .flatMap(List::stream)
+                .forEach(verb -> BY_NAME.put(verb.name(), verb));
+    }
+
+    private Verbs() {}
+
+    /** The verb with a name in lower case, if there is one. */
+    public static @Nullable Verb find(String name) {
+        return BY_NAME.get(name);
+    }
+
+    /** The same for a name that the code knows. */
+    public static Verb named(String name) {
+        return Objects.requireNonNull(find(name), name);
+    }
+
+    public static List<Verb> all() {
+        return List.copyOf(BY_NAME.sequencedValues());
+    }
+}

@@ -1,0 +1,123 @@
+package io.dotkv.kernel.collections;
+
+import io.dotkv.kernel.Bytes;
+import java.math.BigDecimal;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a command changes of one key: first it may clear the key, then it writes a string or elements of one kind. What
+ * it writes expires with the key, unless it sets an expiry. One thread.
+ *
+ * <p>An increment names both its amount and its result. A store that merges concurrent changes keeps the amount.
+ */
+public final class Edit {
+
+    /** A change of one element. */
+    public sealed interface Change {}
+
+    /** Writes an element, also one that is there already: that makes it survive a concurrent removal. */
+    public record Put(Element element) implements Change {}
+
+    /**
+     * Adds to the integer of a field, or to a finite score.
+     *
+     * @param amount exactly the result minus the present number, which is 0 for an absent element
+     */
+    public record Add(Element result, BigDecimal amount) implements Change {}
+
+    /** Removes an element that is there. */
+    public record Remove() implements Change {}
+
+    private static final Remove REMOVE = new Remove();
+
+    private boolean clears;
+    private @Nullable Kind kind;
+    private @Nullable Bytes string;
+    private OptionalLong amount = OptionalLong.empty();
+    private OptionalLong expiry = OptionalLong.empty();
+    private @Nullable LinkedHashMap<Bytes, Change> elements;
+
+    /** Deletes everything under the key, with its expiry. */
+    public void clear() {
+        clears = true;
+    }
+
+    public void putString(Bytes value) {
+        writes(Kind.STRING);
+        string = value;
+    }
+
+    /** Adds to the integer that the string is. An absent one counts as 0. */
+    public void addToString(long added, long result) {
+        putString(Bytes.utf8(Long.toString(result)));
+        amount = OptionalLong.of(added);
+    }
+
+    public void put(Kind of, Element element) {
+        change(of, element.name(), new Put(element));
+    }
+
+    public void add(Kind of, Element result, BigDecimal added) {
+        change(of, result.name(), new Add(result, added));
+    }
+
+    public void remove(Kind of, Bytes name) {
+        change(of, name, REMOVE);
+    }
+
+    /** Sets when the key expires: at a time to come, or never for 0. */
+    public void expireAt(long millis) {
+        expiry = OptionalLong.of(millis);
+    }
+
+    private void change(Kind of, Bytes name, Change change) {
+        writes(of);
+        if (elements == null) {
+            elements = new LinkedHashMap<>();
+        }
+        elements.put(name, change);
+    }
+
+    private void writes(Kind of) {
+        if (kind != null && kind != of) {
+            throw new IllegalStateException("an edit writes one kind");
+        }
+        kind = of;
+    }
+
+    public boolean isEmpty() {
+        return !clears && kind == null && expiry.isEmpty();
+    }
+
+    public boolean clears() {
+        return clears;
+    }
+
+    /** The kind that it writes, if any. */
+    public @Nullable Kind kind() {
+        return kind;
+    }
+
+    /** The new string, if it writes one. */
+    public @Nullable Bytes string() {
+        return string;
+    }
+
+    /** What it adds to the string, if that is how it writes one. */
+    public OptionalLong amount() {
+        return amount;
+    }
+
+    public OptionalLong expiry() {
+        return expiry;
+    }
+
+    /** The last change of each element, by name, in the order of their first changes. */
+    public SequencedMap<Bytes, Change> elements() {
+        return elements == null ? Collections.emptyNavigableMap() : elements;
+    }
+}

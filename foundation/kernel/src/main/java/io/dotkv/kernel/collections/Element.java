@@ -1,0 +1,69 @@
+package io.dotkv.kernel.collections;
+
+import io.dotkv.kernel.Bytes;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+
+/**
+ * One element of a collection.
+ *
+ * @param name identifies it: the member of a set or sorted set, the field of a hash, or a unique id in a list
+ * @param rank places it: a {@linkplain Scores score} in a sorted set, a position in a list; otherwise empty
+ * @param value of a field or a list element; otherwise empty
+ */
+public record Element(Bytes name, Bytes rank, Bytes value) {
+
+    /** The most bytes of a name. */
+    public static final int MAX_NAME_BYTES = 1 << 20;
+
+    /** The most bytes of a rank. */
+    public static final int MAX_RANK_BYTES = 1_000;
+
+    /** The length of a {@link #digestOf digest}. */
+    public static final int DIGEST_BYTES = 16;
+
+    public static Element member(Bytes name) {
+        return new Element(name, Bytes.EMPTY, Bytes.EMPTY);
+    }
+
+    public static Element field(Bytes name, Bytes value) {
+        return new Element(name, Bytes.EMPTY, value);
+    }
+
+    public static Element scored(Bytes name, double score) {
+        return new Element(name, Scores.encode(score), Bytes.EMPTY);
+    }
+
+    /** The score of an element of a sorted set. */
+    public double score() {
+        return Scores.decode(rank);
+    }
+
+    /** Sorted sets and lists ascend by these bytes. */
+    public Bytes order() {
+        return rank.concat(name);
+    }
+
+    public long sizeBytes() {
+        return (long) name.length() + rank.length() + value.length();
+    }
+
+    /**
+     * The start of the SHA-256 of a name. Clients choose names, so they must not be able to find two with one digest.
+     */
+    public static Bytes digestOf(Bytes name) {
+        try {
+            byte[] whole = MessageDigest.getInstance("SHA-256").digest(name.array());
+            return Bytes.wrap(Arrays.copyOf(whole, DIGEST_BYTES));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+
+    /** The place of a name in a {@linkplain KeyState#scan scan}: the first 63 bits of its digest. */
+    public static long hashOf(Bytes name) {
+        return ByteBuffer.wrap(digestOf(name).array()).getLong() >>> 1;
+    }
+}

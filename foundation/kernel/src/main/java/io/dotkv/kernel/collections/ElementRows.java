@@ -1,0 +1,87 @@
+package io.dotkv.kernel.collections;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of the rows of large collections. They are reserved, and belong to the partition of the collection's key.
+ *
+ * <pre>
+ * control row   reserved, 'e', two bytes of length, the key, the kind
+ * element row   the same, and the digest of the element's name
+ * </pre>
+ *
+ * @param owner the key of the collection
+ * @param kind not a string
+ */
+public record ElementRows(Key owner, Kind kind) {
+
+    /** The most bytes of a key that has such rows. */
+    public static final int MAX_OWNER_BYTES = Key.MAX_STRICT_BYTES;
+
+    /** What all these keys begin with. */
+    public static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("e"));
+
+    private static final int OWNER_AT = PREFIX.length() + Short.BYTES;
+    private static final List<Kind> KINDS = List.of(Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST);
+
+    /** The kinds that have elements. A stored kind is its index here. */
+    public static List<Kind> kinds() {
+        return KINDS;
+    }
+
+    /** The collection of a control row or an element row; null for any other key. */
+    public static @Nullable ElementRows of(Key row) {
+        byte[] bytes = row.bytes().array();
+        if (bytes.length <= OWNER_AT || !row.bytes().startsWith(PREFIX)) {
+            return null;
+        }
+        int kindAt = OWNER_AT + ByteBuffer.wrap(bytes).getChar(PREFIX.length());
+        int rest = bytes.length - kindAt - 1;
+        boolean isWhole = kindAt > OWNER_AT && (rest == 0 || rest == Element.DIGEST_BYTES);
+        return isWhole && bytes[kindAt] >= 0 && bytes[kindAt] < KINDS.size()
+                ? new ElementRows(
+                        new Key(Bytes.wrap(Arrays.copyOfRange(bytes, OWNER_AT, kindAt))), KINDS.get(bytes[kindAt]))
+                : null;
+    }
+
+    /**
+     * The row that says which elements are deleted, and when all expire. The keys of the elements begin with its key.
+     */
+    public Key control() {
+        return new Key(Bytes.wrap(ByteBuffer.allocate(controlBytes())
+                .put(PREFIX.array())
+                .putShort((short) owner.bytes().length())
+                .put(owner.bytes().array())
+                .put((byte) KINDS.indexOf(kind))
+                .array()));
+    }
+
+    private int controlBytes() {
+        return OWNER_AT + owner.bytes().length() + 1;
+    }
+
+    /** Whether one of its rows is the control row. */
+    public boolean isControl(Key row) {
+        return row.bytes().length() == controlBytes();
+    }
+
+    /** The row of the element with a name. */
+    public Key element(Bytes name) {
+        return withDigest(Element.digestOf(name));
+    }
+
+    public Key withDigest(Bytes digest) {
+        return new Key(control().bytes().concat(digest));
+    }
+
+    /** The digest that the key of an element row ends with. */
+    public Bytes digestIn(Key row) {
+        return Bytes.wrap(Arrays.copyOfRange(
+                row.bytes().array(), controlBytes(), row.bytes().length()));
+    }
+}

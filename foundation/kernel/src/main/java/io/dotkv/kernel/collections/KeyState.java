@@ -1,0 +1,48 @@
+package io.dotkv.kernel.collections;
+
+import io.dotkv.kernel.Bytes;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a key holds when a command begins, without what has expired. The command's own {@link Edit} does not show.
+ *
+ * <p>A key holds one kind, unless clients have written several concurrently or through {@code Update}. An empty
+ * collection is none. Iterators are lazy, and valid until the command ends. One thread.
+ */
+public interface KeyState {
+
+    /** The kind that was written last; null if the key holds none. */
+    @Nullable
+    Kind kind();
+
+    boolean has(Kind kind);
+
+    /** When the key is gone, in milliseconds since 1970; 0 if it does not expire or is absent. */
+    long expiresMillis();
+
+    /** The string; empty if there is none. */
+    Bytes string();
+
+    /** The number of elements. It costs the same for any size. */
+    long size(Kind kind);
+
+    /** The element with a name. It costs the same for any size. */
+    @Nullable
+    Element element(Kind kind, Bytes name);
+
+    /**
+     * The elements of a sorted set or list within a range, after skipping some. For a set or hash the range is
+     * {@link Range#ALL}, and the order is any that stays the same while the key does.
+     */
+    Iterator<Element> walk(Kind kind, Range range, boolean isReverse, long skipped);
+
+    /** The number of elements of a sorted set or list within a range. It costs a step for each. */
+    long count(Kind kind, Range range);
+
+    /** The elements whose {@linkplain Element#hashOf hash} is at least this one, in the order of their hashes. */
+    Iterator<Element> scan(Kind kind, long fromHash);
+
+    /** Bytes that differ after each change of the key. An absent key has none. */
+    Bytes version();
+}

@@ -1,0 +1,15 @@
+package io.dotkv.redis;
+
+import io.dotkv.kernel.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+
+/** A command as a client has sent it: at least one word. */
+public record Request(List<Bytes> words) {
+
+    /** The first word in lower case. */
+    public String name() {
+        return new String(words.getFirst().array(), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
+    }
+}

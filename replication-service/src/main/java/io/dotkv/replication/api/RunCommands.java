@@ -1,0 +1,50 @@
+package io.dotkv.replication.api;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import java.util.List;
+
+/**
+ * Runs commands on ordinary keys, in order. Each runs atomically at the preferred replica of its key, and its change is
+ * then sent to the others.
+ *
+ * <p>The value has the results of the first commands, at least one. The rest have not begun: that happens after a
+ * failure, and when the replies are large. An error reply is no failure.
+ *
+ * @param id of the first command; the others have the ids {@linkplain CommandId#plus after it}
+ * @param holder 0, or a random number that names a transaction. Each key that a transaction touches is latched: the
+ *     commands of others wait until it {@linkplain io.dotkv.commands.Verbs#RELEASE releases} the key, or has not
+ *     touched it for {@value #LATCH_MILLIS} ms. Latches are in the memory of the preferred replica, so a fault ends
+ *     them
+ * @param mayBeRetry whether the client chose the id, and may have sent it before
+ */
+public record RunCommands(
+        List<Command> commands, Consistency level, CommandId id, long holder, boolean mayBeRetry, long deadlineNanos)
+        implements Operation<List<Result<Executed>>> {
+
+    public static final long LATCH_MILLIS = 2_000;
+
+    /** The most commands of one operation. */
+    public static final int MAX_COMMANDS = 256;
+
+    @Override
+    public List<Access> access() {
+        return commands.stream().map(RunCommands::accessOf).toList();
+    }
+
+    /** What a command needs. */
+    public static Access accessOf(Command command) {
+        Access.Role role = switch (command.verb().effect()) {
+            case READ -> Access.Role.READ;
+            case WRITE -> Access.Role.WRITE;
+            case READ_WRITE -> Access.Role.READ_WRITE;
+        };
+        return role.on(command.key().bytes());
+    }
+
+    @Override
+    public String requestId() {
+        return id.toString();
+    }
+}
