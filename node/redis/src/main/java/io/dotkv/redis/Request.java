@@ -12,4 +12,13 @@ public record Request(List<Bytes> words) {
     public String name() {
         return new String(words.getFirst().array(), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
     }
+
+    /** About how much memory it holds. */
+    public long sizeBytes() {
+        long bytes = 64;
+        for (Bytes word : words) {
+            bytes += 40L + word.length();
+        }
+        return bytes;
+    }
 }

@@ -1,0 +1,83 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Database 0: the ordinary keys, by {@link RunCommands}. */
+final class AvailableDatabase implements Database {
+
+    /** The most groups whose latches a program takes. With more it is not isolated. */
+    static final int MAX_LATCHED_GROUPS = 64;
+
+    private final Databases databases;
+
+    AvailableDatabase(Databases databases) {
+        this.databases = databases;
+    }
+
+    @Override
+    public CompletionStage<List<Executed>> run(Requester caller, List<Command> commands) {
+        return send(caller, commands, 0, null);
+    }
+
+    @Override
+    public CompletionStage<Reply> run(Requester caller, Scope scope, Program program) {
+        SortedMap<Bytes, Bytes> groups = scope.groups();
+        if (groups.size() > (scope.isolation() == Scope.Isolation.REQUIRED ? MAX_LATCHED_GROUPS : 1)) {
+            return caller.guard(
+                    () -> program.run(new DirectKeyspace(0, (some, origin) -> send(caller, some, 0, origin))));
+        }
+        Latches latches = new Latches(caller, (some, holder) -> send(caller, some, holder, null));
+        Keyspace keyspace = new DirectKeyspace(0, (some, origin) -> send(caller, some, latches.holderOf(some), origin));
+        return caller.guard(() -> latches.take(groups.values()).thenCompose(_ -> program.run(keyspace)))
+                .whenComplete((_, _) -> latches.release());
+    }
+
+    private CompletionStage<List<Executed>> send(
+            Requester caller, List<Command> commands, long holder, @Nullable String origin) {
+        RunCommands operation = new RunCommands(
+                commands, databases.settings().level(), caller.newId(), holder, false, databases.deadlineNanos());
+        return caller.execute(operation).thenCompose(result -> switch (result) {
+            case Result.Done<List<Result<Executed>>>(List<Result<Executed>> results) ->
+                CompletableFuture.completedFuture(told(caller, commands, results, origin));
+            case Result.NotApplied<?>(Failure failure)
+            when commands.size() > 1 && failure.reason() == Failure.Reason.DENIED ->
+                // Some of them may be allowed.
+                send(caller, commands.subList(0, commands.size() / 2), holder, origin);
+            case Result.Failed<?> failed ->
+                CompletableFuture.completedFuture(
+                        commands.stream().map(each -> failed(each, failed)).toList());
+        });
+    }
+
+    private List<Executed> told(
+            Requester caller, List<Command> commands, List<Result<Executed>> results, @Nullable String origin) {
+        List<Executed> all = new ArrayList<>(results.size());
+        for (Result<Executed> result : results) {
+            Command command = commands.get(all.size());
+            Executed executed = switch (result) {
+                case Result.Done<Executed>(Executed done) -> done;
+                case Result.Failed<Executed> failed -> failed(command, failed);
+            };
+            databases.executed(caller, 0, command, executed, origin);
+            all.add(executed);
+        }
+        return all;
+    }
+
+    private static Executed failed(Command command, Result.Failed<?> failed) {
+        Reply reply = Errors.of(command.verb().writes() ? failed : new Result.NotApplied<>(failed.failure()));
+        return new Executed(reply, Executed.Effect.NONE, 0);
+    }
+}

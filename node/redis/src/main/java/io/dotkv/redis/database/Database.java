@@ -1,0 +1,27 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.replication.api.RunCommands;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** One key space. It is called on the caller's scheduler. Failures are error replies, so no stage fails. */
+public interface Database {
+
+    /**
+     * Runs commands in order, each by itself.
+     *
+     * @param commands 1 to {@value RunCommands#MAX_COMMANDS}
+     * @return what the first of them have done, at least one. The rest have not begun
+     */
+    CompletionStage<List<Executed>> run(Requester caller, List<Command> commands);
+
+    CompletionStage<Reply> run(Requester caller, Scope scope, Program program);
+
+    /** Whether so many commands with so many bytes leave room for another in one call. */
+    static boolean hasRoom(int commands, long bytes) {
+        return commands < RunCommands.MAX_COMMANDS && bytes < 1 << 20;
+    }
+}

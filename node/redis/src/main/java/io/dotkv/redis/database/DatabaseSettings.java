@@ -1,0 +1,12 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.replication.api.Consistency;
+
+/**
+ * How commands run.
+ *
+ * @param level of database 0
+ * @param timeoutNanos of each operation on the client API
+ * @param maxValueBytes of a string, a field's value or a list element
+ */
+public record DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes) {}

@@ -1,0 +1,66 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The error replies for failures of the client API. */
+public final class Errors {
+
+    /** The code of a command that has changed nothing, and can be sent again. */
+    public static final String NOT_APPLIED = "TRYAGAIN";
+
+    /** The code of a write that may have taken effect, or may take effect later. */
+    public static final String UNKNOWN = "UNKNOWN";
+
+    public static final Reply CROSSSLOT = new Reply.Failed("CROSSSLOT Keys in request don't hash to the same slot");
+
+    private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
+
+    private Errors() {}
+
+    public static Reply of(Result.Failed<?> failed) {
+        Failure failure = failed.failure();
+        String code = failed instanceof Result.Unknown<?>
+                ? UNKNOWN + " The outcome is unknown."
+                : switch (failure.code()) {
+                    case UNAUTHENTICATED -> "NOAUTH";
+                    case PERMISSION_DENIED -> "NOPERM";
+                    case RESOURCE_EXHAUSTED, UNAVAILABLE, DEADLINE_EXCEEDED, ABORTED -> NOT_APPLIED;
+                    case FAILED_PRECONDITION -> failure.reason() == Failure.Reason.NO_CLUSTER ? NOT_APPLIED : "ERR";
+                    case INVALID_ARGUMENT, INTERNAL -> "ERR";
+                };
+        return new Reply.Failed(code + " " + failure.message() + " (" + failure.name() + ")");
+    }
+
+    /** The reply for what a handler has thrown. Anything but a {@link CommandException} is a defect, and is logged. */
+    public static Reply of(Throwable thrown) {
+        if (com.google.common.base.Throwables.getRootCause(thrown) instanceof CommandException refusal) {
+            return refusal.reply();
+        }
+        return of(new Result.Unknown<>(defect(thrown)));
+    }
+
+    /** Whether a reply is an error with this code. */
+    public static boolean hasCode(Reply reply, String code) {
+        return reply instanceof Reply.Failed(String text) && text.startsWith(code);
+    }
+
+    /** Logs what should not have been thrown. */
+    public static Failure defect(@Nullable Throwable thrown) {
+        LOG.error("A Redis command failed", thrown);
+        return Failure.INTERNAL;
+    }
+
+    /** @throws CommandException if the reply is an error */
+    public static Reply orThrow(Reply reply) {
+        if (reply instanceof Reply.Failed(String text)) {
+            throw new CommandException(text);
+        }
+        return reply;
+    }
+}

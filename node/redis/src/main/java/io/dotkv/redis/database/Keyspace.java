@@ -1,0 +1,36 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database as one run of a program sees it. It is used on the caller's scheduler, where its stages complete too, and
+ * for one call at a time. A failure is an error reply.
+ */
+public interface Keyspace {
+
+    /** The number of the database. */
+    int database();
+
+    /** Runs commands in order, and gives the reply of each. */
+    CompletionStage<List<Reply>> run(List<Command> commands);
+
+    default CompletionStage<Reply> run(Command command) {
+        return run(List.of(command)).thenApply(List::getFirst);
+    }
+
+    /** Whether the changes of this run can still be dropped, and the program be run again. */
+    boolean isTentative();
+
+    /** Runs an effect once the changes so far are certain: at once, or after the commit, or never. */
+    void afterCommit(Runnable effect);
+
+    /**
+     * Names the client's command of which the next commands are steps, for {@link ChangeListener listeners}; null for
+     * none.
+     */
+    void stepsOf(@Nullable String origin);
+}

@@ -1,0 +1,115 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.storage.api.strict.KeySpace;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latches of one program in database 0, by two-phase locking. It takes those of its groups first, in their order,
+ * so programs cannot deadlock over the keys that they name. Each key is then latched by the first command on it, which
+ * keeps single commands out. All are renewed until the program ends.
+ *
+ * <p>On the caller's scheduler.
+ */
+final class Latches {
+
+    private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 4;
+    private static final long MAX_BYTES = 16 << 20;
+    private static final long KEY_OVERHEAD_BYTES = 96;
+
+    private final Requester caller;
+    private final BiFunction<List<Command>, Long, CompletionStage<List<Executed>>> sender;
+    private final long holder;
+
+    /** One key of each tag. */
+    private final List<Key> tags = new ArrayList<>();
+
+    private final LinkedHashSet<Key> keys = new LinkedHashSet<>();
+    private long heldBytes;
+    private Scheduler.@Nullable Cancellable timer;
+    private CompletionStage<?> renewal = CompletableFuture.completedFuture(null);
+    private boolean isReleased;
+
+    Latches(Requester caller, BiFunction<List<Command>, Long, CompletionStage<List<Executed>>> sender) {
+        this.caller = caller;
+        this.sender = sender;
+        this.holder = caller.random().nextLong() | 1;
+    }
+
+    /** Takes the latches of the groups of these keys, one after the other. Fails with a {@link CommandException}. */
+    CompletionStage<Void> take(Collection<Bytes> keyOfEachGroup) {
+        renewLater();
+        Iterator<Bytes> left = keyOfEachGroup.iterator();
+        return Requester.repeat(() -> left.hasNext() ? take(left.next()) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletionStage<Boolean> take(Bytes name) {
+        Key key = KeyNames.checked(name);
+        return sender.apply(List.of(new Command(Verbs.HOLD_TAG, key, List.of())), holder)
+                .thenApply(answers -> {
+                    Errors.orThrow(answers.getFirst().reply());
+                    (KeySpace.groupOf(name).equals(name) ? keys : tags).add(key);
+                    return true;
+                });
+    }
+
+    /** Notes the keys of commands that are about to be sent. */
+    long holderOf(List<Command> commands) {
+        if (isReleased) {
+            throw new CommandException("ERR the script or transaction has ended");
+        }
+        for (Command command : commands) {
+            if (keys.add(command.key())) {
+                heldBytes += KEY_OVERHEAD_BYTES + command.key().bytes().length();
+            }
+        }
+        if (heldBytes > MAX_BYTES) {
+            throw new CommandException("ERR the script or transaction uses too many keys, and was ended part way");
+        }
+        return holder;
+    }
+
+    /** A renewal that is under way ends first, or it would take the latches again. */
+    void release() {
+        isReleased = true;
+        if (timer != null) {
+            timer.cancel();
+        }
+        var _ = renewal.thenCompose(_ -> sendToAll(Verbs.RELEASE, Verbs.RELEASE_TAG));
+    }
+
+    private void renewLater() {
+        if (!isReleased) {
+            timer = caller.scheduler()
+                    .schedule(
+                            () -> renewal =
+                                    sendToAll(Verbs.HOLD, Verbs.HOLD_TAG).thenRun(this::renewLater),
+                            RENEW_NANOS);
+        }
+    }
+
+    /** A latch that this does not reach ends with its lease. */
+    private CompletionStage<?> sendToAll(Verb ofKey, Verb ofTag) {
+        List<Command> commands = new ArrayList<>();
+        keys.forEach(key -> commands.add(new Command(ofKey, key, List.of())));
+        tags.forEach(key -> commands.add(new Command(ofTag, key, List.of())));
+        return new DirectKeyspace(0, (some, _) -> sender.apply(some, holder)).run(commands);
+    }
+}

@@ -1,0 +1,131 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A client as the databases see it. It is used on its scheduler, where the stages of its calls complete too. */
+public final class Requester {
+
+    private final ClientApi api;
+    private final Scheduler scheduler;
+    private final RandomSource random;
+    private @Nullable RequestContext context;
+    private @Nullable LinkedHashSet<Place> fed;
+    private int copies;
+
+    /** A key of a database. */
+    record Place(int database, Bytes key) {}
+
+    Requester(ClientApi api, Scheduler scheduler, RandomSource random) {
+        this.api = api;
+        this.scheduler = scheduler;
+        this.random = random;
+    }
+
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    public RandomSource random() {
+        return random;
+    }
+
+    /** Null until it has authenticated. */
+    public @Nullable RequestContext context() {
+        return context;
+    }
+
+    public void context(@Nullable RequestContext authenticated) {
+        context = authenticated;
+    }
+
+    /** Calls the client API. The stage never fails. */
+    public <R> CompletionStage<Result<R>> execute(Operation<R> operation) {
+        CompletableFuture<Result<R>> ended = new CompletableFuture<>();
+        var _ = api.execute(Objects.requireNonNull(context), operation).whenComplete((result, thrown) -> {
+            Result<R> told = result != null ? result : new Result.Unknown<>(Errors.defect(thrown));
+            scheduler.execute(() -> ended.complete(told));
+        });
+        return ended;
+    }
+
+    /** Starts something that may throw, or end on any thread. The stage never fails. */
+    public CompletionStage<Reply> guard(Supplier<CompletionStage<Reply>> start) {
+        CompletableFuture<Reply> started;
+        try {
+            started = start.get().exceptionally(Errors::of).toCompletableFuture();
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedFuture(Errors.of(e));
+        }
+        return started.isDone() ? started : started.thenApplyAsync(reply -> reply, scheduler::execute);
+    }
+
+    /** Runs a step until it gives false. The stack does not grow with the steps. */
+    public static CompletionStage<Void> repeat(Supplier<CompletionStage<Boolean>> step) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        repeat(step, ended);
+        return ended;
+    }
+
+    private static void repeat(Supplier<CompletionStage<Boolean>> step, CompletableFuture<Void> ended) {
+        CompletableFuture<Boolean> more;
+        try {
+            do {
+                more = step.get().toCompletableFuture();
+            } while (more.state() == java.util.concurrent.Future.State.SUCCESS && more.resultNow());
+        } catch (RuntimeException e) {
+            more = CompletableFuture.failedFuture(e);
+        }
+        var _ = more.whenComplete((again, thrown) -> {
+            if (thrown != null) {
+                ended.completeExceptionally(thrown);
+            } else if (again) {
+                repeat(step, ended);
+            } else {
+                ended.complete(null);
+            }
+        });
+    }
+
+    /** How many replicas have confirmed its last change; 0 before the first. */
+    public int copies() {
+        return copies;
+    }
+
+    void confirmedBy(int replicas) {
+        copies = replicas;
+    }
+
+    CommandId newId() {
+        return new CommandId(random.nextLong(), random.nextLong());
+    }
+
+    void fed(Place place) {
+        if (fed == null) {
+            fed = new LinkedHashSet<>();
+        }
+        fed.add(place);
+    }
+
+    /** The lists and sorted sets that it has added to since the last call; null if there are none. */
+    @Nullable
+    SequencedSet<Place> takeFed() {
+        LinkedHashSet<Place> taken = fed;
+        fed = null;
+        return taken;
+    }
+}

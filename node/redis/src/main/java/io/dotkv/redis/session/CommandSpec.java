@@ -1,0 +1,93 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.Scope;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command that clients can send.
+ *
+ * @param name in lower case
+ * @param arity the number of words with the name; negative for at least so many
+ */
+public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler) {
+
+    /** What a command does, and when it is allowed. */
+    public enum Flag {
+        /** May change keys. */
+        WRITE,
+        /** Reads keys, and changes none. */
+        READONLY,
+        BLOCKING,
+        /** Allowed before the client has authenticated. */
+        NO_AUTH,
+        NO_SCRIPT,
+        NO_MULTI,
+        /** Allowed while a RESP2 client has subscriptions. */
+        WHILE_SUBSCRIBED,
+        /** Runs at once between {@code MULTI} and {@code EXEC}. */
+        UNQUEUED,
+        /** A local command with an effect beyond the session, which a tentative program puts off until its commit. */
+        EFFECT,
+        /** Treats each key by itself, so it takes keys of any groups, and is atomic only over one. */
+        SEPARABLE
+    }
+
+    /** A command without keys. */
+    public static CommandSpec local(String name, int arity, Handler.Local handler, Flag... flags) {
+        return new CommandSpec(name, arity, setOf(flags), KeyPositions.NONE, handler);
+    }
+
+    public static CommandSpec program(
+            String name, int arity, KeyPositions keys, Handler.OnKeys handler, Flag... flags) {
+        return new CommandSpec(name, arity, setOf(flags), keys, handler);
+    }
+
+    static CommandSpec of(Verb verb) {
+        Set<Flag> flags = setOf(verb.writes() ? Flag.WRITE : Flag.READONLY);
+        return new CommandSpec(verb.name(), verb.arity(), flags, KeyPositions.FIRST, new Handler.OnKey(verb));
+    }
+
+    private static Set<Flag> setOf(Flag... flags) {
+        return com.google.common.collect.Sets.immutableEnumSet(Arrays.asList(flags));
+    }
+
+    public boolean has(Flag flag) {
+        return flags.contains(flag);
+    }
+
+    /** Whether it takes so many words, with the name. */
+    public boolean takes(int words) {
+        return arity < 0 ? words >= -arity : words == arity;
+    }
+
+    /** The request as one command on a valid key; null if it is none. */
+    public @Nullable Command onOneKey(Request request) {
+        List<Bytes> words = request.words();
+        Verb verb = handler instanceof Handler.OnKey(Verb own)
+                ? own
+                : words.size() == 2 && has(Flag.SEPARABLE) ? Verbs.find(name) : null;
+        return verb != null && takes(words.size()) && KeyNames.isValid(words.get(1)) ? commandOf(verb, request) : null;
+    }
+
+    static Command commandOf(Verb verb, Request request) {
+        List<Bytes> words = request.words();
+        return new Command(verb, KeyNames.checked(words.get(1)), words.subList(2, words.size()));
+    }
+
+    /** @throws CommandException for a key that clients cannot use */
+    public Scope scopeOf(Request request) {
+        List<Bytes> names = keys.in(request);
+        names.forEach(KeyNames::checked);
+        return new Scope(
+                names, has(Flag.SEPARABLE) ? Scope.Isolation.NONE : Scope.Isolation.REQUIRED, !has(Flag.READONLY));
+    }
+}

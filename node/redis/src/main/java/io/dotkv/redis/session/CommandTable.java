@@ -1,0 +1,68 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of a node. It begins with the verbs, and is filled before the first session opens. */
+public final class CommandTable {
+
+    private static final int SLOTS = 2048;
+    private static final int MAX_NAME_BYTES = 32;
+
+    private final SortedMap<String, CommandSpec> byName = new TreeMap<>();
+
+    /* Open addressing by the bytes of the name in any case, so that a request needs no string. */
+    private final @Nullable CommandSpec[] slots = new CommandSpec[SLOTS];
+
+    CommandTable() {
+        Verbs.all().stream().filter(verb -> !verb.isInternal()).forEach(verb -> add(CommandSpec.of(verb)));
+    }
+
+    /** Adds a command. It replaces a verb of the same name. */
+    public void add(CommandSpec command) {
+        CommandSpec before = byName.put(command.name(), command);
+        if (before != null && !(before.handler() instanceof Handler.OnKey)) {
+            throw new IllegalArgumentException("two commands are named " + command.name());
+        }
+        slots[slotOf(Bytes.utf8(command.name()).array())] = command;
+    }
+
+    /** The command with a name in any case, if there is one. */
+    public @Nullable CommandSpec find(Bytes name) {
+        return name.length() > MAX_NAME_BYTES ? null : slots[slotOf(name.array())];
+    }
+
+    /** In the order of their names. */
+    public List<CommandSpec> all() {
+        return List.copyOf(byName.values());
+    }
+
+    private int slotOf(byte[] name) {
+        int hash = 0;
+        for (byte each : name) {
+            hash = 31 * hash + lower(each);
+        }
+        for (int slot = hash & (SLOTS - 1); ; slot = (slot + 1) & (SLOTS - 1)) {
+            CommandSpec there = slots[slot];
+            if (there == null || isNamed(there.name(), name)) {
+                return slot;
+            }
+        }
+    }
+
+    private static boolean isNamed(String known, byte[] name) {
+        boolean isSame = known.length() == name.length;
+        for (int at = 0; isSame && at < name.length; at++) {
+            isSame = known.charAt(at) == lower(name[at]);
+        }
+        return isSame;
+    }
+
+    private static int lower(byte letter) {
+        return letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter;
+    }
+}

@@ -1,0 +1,24 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Reply;
+import org.jspecify.annotations.Nullable;
+
+/** The way to a client. Its session calls it on the session's scheduler. */
+public interface Connection {
+
+    /**
+     * Encodes a reply in the session's present {@linkplain Session#protocol protocol}.
+     *
+     * @param command that is answered; null for a push, and for an unknown command
+     */
+    void send(Reply reply, @Nullable CommandSpec command);
+
+    /** Ends a run of replies. The {@linkplain Session#backlogBytes backlog} may have shrunk. */
+    void flush();
+
+    /** While it is false no request is begun. Call {@link Session#dispatch} when it is true again. */
+    boolean isWritable();
+
+    /** Closes the connection after what has been sent. */
+    void close();
+}

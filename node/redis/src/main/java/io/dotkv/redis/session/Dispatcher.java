@@ -1,0 +1,162 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Database;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.replication.api.RunCommands;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of one connection, which it runs in order. Consecutive commands on one key go to the database together.
+ * Any other request begins when all before it have been answered. On the session's scheduler.
+ */
+final class Dispatcher {
+
+    private final Session session;
+    private final Sessions node;
+    private final ArrayDeque<Request> backlog = new ArrayDeque<>();
+    private long backlogBytes;
+    private boolean isBusy;
+    private boolean isDispatching;
+    private boolean isQuitting;
+    private boolean isStopped;
+
+    Dispatcher(Session session, Sessions node) {
+        this.session = session;
+        this.node = node;
+    }
+
+    void submit(Request request) {
+        if (!isStopped) {
+            backlog.add(request);
+            backlogBytes += request.sizeBytes();
+        }
+    }
+
+    long backlogBytes() {
+        return backlogBytes;
+    }
+
+    boolean isIdle() {
+        return !isBusy && backlog.isEmpty();
+    }
+
+    void quit() {
+        isQuitting = true;
+    }
+
+    void stop() {
+        isStopped = true;
+        backlog.clear();
+        backlogBytes = 0;
+    }
+
+    void dispatch() {
+        if (isDispatching || isStopped) {
+            return;
+        }
+        isDispatching = true;
+        try {
+            while (!isBusy && !backlog.isEmpty() && session.connection().isWritable()) {
+                begin(backlog.getFirst());
+            }
+        } finally {
+            isDispatching = false;
+        }
+        session.connection().flush();
+    }
+
+    private void begin(Request request) {
+        CommandSpec command = node.commands().find(request.words().getFirst());
+        Queueing queueing = session.queueing();
+        Reply.Failed refusal = command == null ? Refusals.unknown(request) : Refusals.of(session, command, request);
+        if (refusal != null) {
+            answer(queueing == null ? refusal : queueing.refused(command, refusal), command);
+        } else if (queueing != null && !Objects.requireNonNull(command).has(CommandSpec.Flag.UNQUEUED)) {
+            answer(queueing.add(command, request), command);
+        } else if (!beginBatch()) {
+            CommandSpec known = Objects.requireNonNull(command);
+            isBusy = true;
+            finish(session.caller().guard(() -> session.run(known, request)), reply -> answer(reply, known));
+        }
+    }
+
+    /** False if the first request is no valid command on one key. */
+    private boolean beginBatch() {
+        List<Command> commands = new ArrayList<>(Math.min(backlog.size(), RunCommands.MAX_COMMANDS));
+        List<CommandSpec> specs = new ArrayList<>(Math.min(backlog.size(), RunCommands.MAX_COMMANDS));
+        long bytes = 0;
+        for (Request request : backlog) {
+            CommandSpec spec = node.commands().find(request.words().getFirst());
+            Command command = spec == null ? null : spec.onOneKey(request);
+            if (spec == null || command == null || !Database.hasRoom(commands.size(), bytes)) {
+                break;
+            }
+            commands.add(command);
+            specs.add(spec);
+            bytes += command.sizeBytes();
+        }
+        if (commands.isEmpty()) {
+            return false;
+        }
+        isBusy = true;
+        finish(node.databases().get(session.database()).run(session.caller(), commands), all -> {
+            for (int at = 0; at < all.size(); at++) {
+                answer(all.get(at).reply(), specs.get(at));
+            }
+        });
+        return true;
+    }
+
+    private <T> void finish(CompletionStage<T> running, Consumer<T> answer) {
+        var _ = running.whenComplete((value, thrown) -> {
+            CompletionStage<?> served = node.databases().serveWaiters(session.caller());
+            if (served == null) {
+                resume(value, thrown, answer);
+            } else {
+                var _ = served.whenComplete((_, _) -> session.scheduler().execute(() -> resume(value, thrown, answer)));
+            }
+        });
+    }
+
+    /** After a defect nobody knows which requests have been answered, so the connection ends. */
+    private <T> void resume(T value, @Nullable Throwable thrown, Consumer<T> answer) {
+        Throwable defect = thrown;
+        try {
+            if (defect == null) {
+                answer.accept(value);
+                isBusy = false;
+                dispatch();
+            }
+        } catch (RuntimeException e) {
+            defect = e;
+        }
+        if (defect != null) {
+            Errors.defect(defect);
+            stop();
+            session.connection().close();
+        }
+    }
+
+    private void answer(Reply reply, @Nullable CommandSpec command) {
+        if (isStopped) {
+            return;
+        }
+        backlogBytes -= backlog.removeFirst().sizeBytes();
+        if (!reply.equals(Session.NO_REPLY)) {
+            session.connection().send(reply, command);
+        }
+        if (isQuitting) {
+            stop();
+            session.connection().close();
+        }
+    }
+}

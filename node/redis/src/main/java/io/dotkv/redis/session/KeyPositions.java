@@ -1,0 +1,47 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Where the keys of a request are. The name is word 0.
+ *
+ * @param first the first key at a fixed place; 0 if there is none
+ * @param last the last one; negative counts from the end, where -1 is the last word
+ * @param countAt the word that says how many more keys follow it; 0 if there is none
+ */
+public record KeyPositions(int first, int last, int step, int countAt) {
+
+    public static final KeyPositions NONE = new KeyPositions(0, 0, 0, 0);
+    public static final KeyPositions FIRST = range(1, 1, 1);
+
+    public static KeyPositions range(int first, int last, int step) {
+        return new KeyPositions(first, last, step, 0);
+    }
+
+    /** As of {@code EVAL}, where it is word 2. */
+    public static KeyPositions counted(int countAt) {
+        return new KeyPositions(0, 0, 0, countAt);
+    }
+
+    /** The keys of a request of the right arity. An invalid count names none: the handler refuses it. */
+    public List<Bytes> in(Request request) {
+        List<Bytes> words = request.words();
+        List<Bytes> keys = new ArrayList<>();
+        int end = last < 0 ? words.size() + last : last;
+        for (int at = first; first > 0 && at <= end; at += step) {
+            keys.add(words.get(at));
+        }
+        if (countAt > 0) {
+            Integer count = com.google.common.primitives.Ints.tryParse(
+                    new String(words.get(countAt).array(), StandardCharsets.ISO_8859_1));
+            if (count != null && count > 0 && count < words.size() - countAt) {
+                keys.addAll(words.subList(countAt + 1, countAt + 1 + count));
+            }
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,256 @@
+package io.dotkv.redis.session;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one connection. It is used on its {@linkplain #scheduler scheduler}, unless a method says otherwise. */
+public final class Session {
+
+    /** Ends a command that has {@linkplain #push sent} its replies itself. */
+    public static final Reply NO_REPLY = new Reply.Items(Reply.Shape.PUSH, List.of());
+
+    private final Sessions node;
+    private final Connection connection;
+    private final Requester caller;
+    private final Dispatcher dispatcher;
+    private final LinkedHashMap<Class<?>, Object> states = new LinkedHashMap<>();
+    private final List<Runnable> resets = new ArrayList<>();
+    private @Nullable Queueing queueing;
+    private @Nullable Consumer<@Nullable Reply> blocked;
+    private int protocol = 2;
+    private int database;
+    private boolean isSubscribed;
+    private boolean isClosed;
+
+    Session(Sessions node, Connection connection, Requester caller) {
+        this.node = node;
+        this.connection = connection;
+        this.caller = caller;
+        this.dispatcher = new Dispatcher(this, node);
+    }
+
+    /** Adds a request to the backlog. */
+    public void submit(Request request) {
+        dispatcher.submit(request);
+    }
+
+    /** Begins what can begin, and flushes the connection. */
+    public void dispatch() {
+        dispatcher.dispatch();
+    }
+
+    /** The memory of the requests that have not been answered. */
+    public long backlogBytes() {
+        return dispatcher.backlogBytes();
+    }
+
+    /** Whether all requests have been answered. */
+    public boolean isIdle() {
+        return dispatcher.isIdle();
+    }
+
+    /** Sends a message at once, unless the session is closed. It does not flush. */
+    public void push(Reply message) {
+        if (!isClosed) {
+            connection.send(message, null);
+        }
+    }
+
+    /** Closes the connection after the reply to the running command. */
+    public void quit() {
+        dispatcher.quit();
+    }
+
+    /** The connection is gone. What has begun goes on to its end; nothing else begins. */
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            dispatcher.stop();
+            unblock(null);
+            reset();
+        }
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Ends its transaction and subscriptions, and selects database 0 and RESP2. */
+    public void reset() {
+        List.copyOf(resets).forEach(Runnable::run);
+        queueing = null;
+        database = 0;
+        protocol = 2;
+    }
+
+    /** Runs at each {@link #reset}, and when the session closes. */
+    public void onReset(Runnable action) {
+        resets.add(action);
+    }
+
+    /** What a feature keeps for this session; it is created at the first call. */
+    public <T> T state(Class<T> type, Supplier<T> first) {
+        Object state = states.get(type);
+        if (state == null) {
+            state = first.get();
+            states.put(type, state);
+        }
+        return type.cast(state);
+    }
+
+    /** Any thread. */
+    public Scheduler scheduler() {
+        return caller.scheduler();
+    }
+
+    /** Any thread. */
+    public CommandTable commands() {
+        return node.commands();
+    }
+
+    public Databases databases() {
+        return node.databases();
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    public Requester caller() {
+        return caller;
+    }
+
+    public boolean isAuthenticated() {
+        return caller.context() != null;
+    }
+
+    /** Of a session that has authenticated. */
+    public RequestContext context() {
+        return Objects.requireNonNull(caller.context());
+    }
+
+    /** @param context null if the client has to authenticate again */
+    public void authenticate(@Nullable RequestContext context) {
+        caller.context(context);
+    }
+
+    /** Calls the client API as this client. The stage completes on the scheduler, and never fails. */
+    public <R> CompletionStage<Result<R>> execute(Operation<R> operation) {
+        return caller.execute(operation);
+    }
+
+    /** 2 or 3. */
+    public int protocol() {
+        return protocol;
+    }
+
+    public void protocol(int version) {
+        protocol = version;
+    }
+
+    public int database() {
+        return database;
+    }
+
+    public void select(int number) {
+        database = number;
+    }
+
+    public boolean isSubscribed() {
+        return isSubscribed;
+    }
+
+    public void subscribed(boolean hasSubscriptions) {
+        isSubscribed = hasSubscriptions;
+    }
+
+    public @Nullable Queueing queueing() {
+        return queueing;
+    }
+
+    public void queueing(@Nullable Queueing queue) {
+        queueing = queue;
+    }
+
+    /** How many commands wait for {@code EXEC}; -1 outside a transaction. */
+    public int queuedCommands() {
+        return queueing == null ? -1 : queueing.size();
+    }
+
+    /** @param unblock ends the wait of the running command; null when it waits no more */
+    public void blocked(@Nullable Consumer<@Nullable Reply> unblock) {
+        blocked = unblock;
+    }
+
+    public boolean isBlocked() {
+        return blocked != null;
+    }
+
+    /** Ends a blocking command with a reply, or for null as its time-out does. False if there is none. */
+    public boolean unblock(@Nullable Reply reply) {
+        Consumer<@Nullable Reply> unblock = blocked;
+        if (unblock != null) {
+            unblock.accept(reply);
+        }
+        return unblock != null;
+    }
+
+    /** Runs a request of a script. Any thread. The stage completes on the scheduler, and never fails. */
+    public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
+        CommandSpec command = commands().find(request.words().getFirst());
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(
+                        _ -> {
+                            Reply refusal = Refusals.inScript(command, request);
+                            return refusal != null
+                                    ? CompletableFuture.completedFuture(refusal)
+                                    : runInside(keyspace, Objects.requireNonNull(command), request);
+                        },
+                        scheduler()::execute);
+    }
+
+    /** Runs a request as a step of a program. An effect that has to wait for the commit replies 0. */
+    public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
+        keyspace.stepsOf(command.name());
+        return caller.guard(() -> switch (command.handler()) {
+            case Handler.OnKey(Verb verb) -> keyspace.run(CommandSpec.commandOf(verb, request));
+            case Handler.OnKeys program -> program.run(this, request, keyspace);
+            case Handler.Waiting waiting -> waiting.nested().run(this, request, keyspace);
+            case Handler.Local local
+            when keyspace.isTentative() && command.has(CommandSpec.Flag.EFFECT) -> {
+                keyspace.afterCommit(() -> caller.guard(() -> local.run(this, request)));
+                yield CompletableFuture.completedFuture(Reply.of(0));
+            }
+            case Handler.Local local -> local.run(this, request);
+        });
+    }
+
+    /** Runs a request that the client has sent. */
+    CompletionStage<Reply> run(CommandSpec command, Request request) {
+        return switch (command.handler()) {
+            case Handler.Local local -> local.run(this, request);
+            case Handler.Waiting waiting -> waiting.alone().run(this, request);
+            case Handler.OnKey _, Handler.OnKeys _ ->
+                databases()
+                        .get(database)
+                        .run(caller, command.scopeOf(request), keyspace -> runInside(keyspace, command, request));
+        };
+    }
+}
