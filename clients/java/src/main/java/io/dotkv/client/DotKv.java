@@ -7,6 +7,7 @@ import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
 import io.dotkv.client.call.TraceSampler;
+import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.feeds.Feeds;
 import io.dotkv.client.internal.Caller;
@@ -86,6 +87,21 @@ public final class DotKv implements AutoCloseable {
     /** Data types. */
     public <K, V> Types<K, V> types(Codec<K> keys, Codec<V> values) {
         return new Types<>(caller, keys, values);
+    }
+
+    /** Sets, hashes, sorted sets and lists of any size, with text as keys, members and values. */
+    public CollectionKeys<String, String> collections() {
+        return collections(Codec.text());
+    }
+
+    /** Collections, with text as keys. */
+    public <V> CollectionKeys<String, V> collections(Codec<V> values) {
+        return collections(Codec.text(), values);
+    }
+
+    /** Collections. */
+    public <K, V> CollectionKeys<K, V> collections(Codec<K> keys, Codec<V> values) {
+        return new CollectionKeys<>(caller, keys, values);
     }
 
     /** Linearizable keys with text as values, and sequences. */

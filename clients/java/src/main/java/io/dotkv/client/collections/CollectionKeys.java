@@ -1,0 +1,108 @@
+package io.dotkv.client.collections;
+
+import io.dotkv.client.call.Consistency;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.internal.Blocking;
+import io.dotkv.client.internal.Caller;
+import io.dotkv.client.internal.KeySettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Sets, hashes, sorted sets and lists of any size under ordinary keys. Immutable; any thread.
+ *
+ * <pre>{@code
+ * StoredSet<String> tags = db.collections().set("tags");
+ * tags.add("red");
+ * for (String tag : tags) { ... }
+ * }</pre>
+ *
+ * <p>A handle keeps nothing, and making one calls nobody. A collection exists while it has elements, and a missing one
+ * reads as empty. Each call is atomic, and takes 1 to 1,000 elements. The retries of a change are one write.
+ *
+ * <p>Every call blocks, and can throw a {@link io.dotkv.client.call.DotKvException}, or the {@link
+ * IllegalArgumentException} of a codec. A key that holds something else is refused with the reason {@code WRONG_KIND}.
+ *
+ * @param <K> the type of keys, which have 1 to 4,000 bytes
+ * @param <V> the type of members and values; equal members must have equal bytes
+ */
+public final class CollectionKeys<K, V> {
+
+    private final AsyncCollectionKeys<K, V> async;
+
+    /** No part of the API. */
+    public CollectionKeys(Caller caller, Codec<K> keys, Codec<V> values) {
+        this(new AsyncCollectionKeys<>(caller, new KeySettings<>(keys, values), ""));
+    }
+
+    private CollectionKeys(AsyncCollectionKeys<K, V> async) {
+        this.async = async;
+    }
+
+    /** The same calls without blocking. */
+    public AsyncCollectionKeys<K, V> async() {
+        return async;
+    }
+
+    /** A view whose calls wait for so many replicas. Default: {@code QUORUM}. */
+    public CollectionKeys<K, V> withConsistency(Consistency level) {
+        return new CollectionKeys<>(async.withConsistency(level));
+    }
+
+    /**
+     * A view for one write, which can be repeated after an unknown outcome and counts once. Make no other write through
+     * it: that can be taken for a repetition, and ignored. Default: a random id for each write.
+     *
+     * @param id 1 to 64 printable ASCII characters
+     */
+    public CollectionKeys<K, V> withRequestId(String id) {
+        return new CollectionKeys<>(async.withRequestId(id));
+    }
+
+    public StoredSet<V> set(K key) {
+        return new StoredSet<>(async.set(key));
+    }
+
+    /** A hash whose fields are named by text. */
+    public StoredHash<String, V> hash(K key) {
+        return new StoredHash<>(async.hash(key));
+    }
+
+    public <F> StoredHash<F, V> hash(K key, Codec<F> fields) {
+        return new StoredHash<>(async.hash(key, fields));
+    }
+
+    public StoredSortedSet<V> sortedSet(K key) {
+        return new StoredSortedSet<>(async.sortedSet(key));
+    }
+
+    public StoredList<V> list(K key) {
+        return new StoredList<>(async.list(key));
+    }
+
+    /** The kind, size and expiry of what a key holds; empty if it holds nothing. */
+    public Optional<CollectionInfo> describe(K key) {
+        return Blocking.await(async.describe(key));
+    }
+
+    /** Lets a key expire after a time, also with elements that are added later. False if it holds nothing. */
+    public boolean expire(K key, Duration ttl) {
+        return Blocking.await(async.expire(key, ttl));
+    }
+
+    /** The same at an instant. One that has passed deletes the key. */
+    public boolean expire(K key, Instant time) {
+        return Blocking.await(async.expire(key, time));
+    }
+
+    /** Removes the expiry of a key. False if it had none. */
+    public boolean persist(K key) {
+        return Blocking.await(async.persist(key));
+    }
+
+    /** Deletes a key, in the same time for any size. False if it held nothing. */
+    public boolean delete(K key) {
+        return Blocking.await(async.delete(key));
+    }
+}
