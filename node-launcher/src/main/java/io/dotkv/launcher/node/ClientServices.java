@@ -35,7 +35,10 @@ import java.util.function.Supplier;
  * @param self this node, as its cluster layer has shown it
  */
 record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, Supplier<NodeIdentity> self) {
-    List<LayerService> of(LocalReplication local, Diagnostics diagnostics) {
+    /** @param api is that of every protocol */
+    record Offered(ClientApi api, List<LayerService> services) {}
+
+    Offered of(LocalReplication local, Diagnostics diagnostics) {
         Clock clock = ports.clock();
         ByteBudget answers = new ByteBudget(settings.memory().waitingAnswerBytes());
         OperationMetrics measured = metrics.operations();
@@ -47,7 +50,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
         Pipelines pipelines = new Pipelines(rpcs, answers, ports.loops()::current);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
-        return List.of(
+        List<LayerService> services = List.of(
                 LayerService.of(
                         new ReplicationGrpcService(pipelines, new RequestIds(ports.random())),
                         self,
@@ -57,6 +60,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),
                 LayerService.of(new FeedGrpcService(rpcs), self, unread));
+        return new Offered(api, services);
     }
 
     private ReplicationGrpcSettings rpcSettings(LiveSettings live) {

@@ -42,7 +42,8 @@ public final class EmbeddedNode implements AutoCloseable {
             }
         }
         if (!isStarted) {
-            throw new IOException("node " + settings.name() + " cannot listen on " + settings.listen());
+            throw new IOException("node " + settings.name() + " cannot listen on " + settings.listen()
+                    + settings.redis().map(redis -> " or " + redis.listen()).orElse(""));
         }
         return new EmbeddedNode(node);
     }
@@ -62,6 +63,11 @@ public final class EmbeddedNode implements AutoCloseable {
 
     public int port() {
         return node.port();
+    }
+
+    /** The port of {@code --redis}; 0 if there is none. */
+    public int redisPort() {
+        return node.redisPort();
     }
 
     /** Whether it coordinates writes, all its replicas vote, and it knows that these members are alive. */

@@ -20,6 +20,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly;
+import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
 import io.dotkv.replication.local.LocalReplication;
@@ -80,6 +81,7 @@ final class Layers {
     private @Nullable LocalGossip gossip;
     private @Nullable LocalCluster cluster;
     private @Nullable LocalReplication replication;
+    private @Nullable ClientApi clientApi;
 
     /** @param fatal is told when the process cannot go on */
     Layers(NodeSettings settings, Ports ports, NodeMetrics metrics, Consumer<Throwable> fatal) {
@@ -171,6 +173,11 @@ final class Layers {
     /** The services to offer. */
     List<LayerService> services() {
         return services;
+    }
+
+    /** With all its wrappers. Of a process with the replication layer. */
+    ClientApi clientApi() {
+        return Objects.requireNonNull(clientApi);
     }
 
     CallObservers observers() {
@@ -299,7 +306,10 @@ final class Layers {
                 local::limitRequests,
                 local::limitScans,
                 local::limitScrub);
-        services.addAll(new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics));
+        ClientServices.Offered offered =
+                new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics);
+        clientApi = offered.api();
+        services.addAll(offered.services());
     }
 
     private Cluster attach() {

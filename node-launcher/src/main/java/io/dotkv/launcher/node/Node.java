@@ -55,6 +55,7 @@ final class Node {
     private final Ports ports;
     private final Layers layers;
     private final NodeServer server;
+    private final Optional<RedisServices> redis;
     private final OwnMemory memory = new OwnMemory();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -100,6 +101,8 @@ final class Node {
                     security,
                     layers.services(),
                     layers.observers());
+            this.redis = settings.redis().map(_ -> new RedisServices(settings, ports, layers, server));
+            redis.ifPresent(port -> port.observeBy(metrics));
         } catch (IOException | RuntimeException e) {
             // An engine in memory has loaded its data, and only its close saves that again.
             metrics.close();
@@ -174,33 +177,39 @@ final class Node {
 
     /** Asked before anything is made or opened, so that a wrong port leaves no data folder behind. */
     private static boolean canListen(NodeSettings settings) {
+        return canListen(settings, "--listen", settings.listen())
+                && settings.redis().stream().allMatch(redis -> canListen(settings, "--redis", redis.listen()));
+    }
+
+    private static boolean canListen(NodeSettings settings, String option, HostPort address) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            socket.bind(settings.listen().socketAddress());
+            socket.bind(address.socketAddress());
             return true;
         } catch (IOException e) {
-            sayCannotListen(settings, e);
+            sayCannotListen(settings, option, address, e);
             return false;
         }
     }
 
-    private static void sayCannotListen(NodeSettings settings, IOException e) {
+    private static void sayCannotListen(NodeSettings settings, String option, HostPort address, IOException e) {
         LOG.error(
-                "node {} cannot listen on {}: {}. {}",
+                "node {} cannot listen on {}: {}. {} with {}",
                 settings.name(),
-                settings.listen(),
+                address,
                 e.getMessage(),
-                whyNot(settings.listen().socketAddress(), String.valueOf(e.getMessage())));
+                whyNot(address.socketAddress(), String.valueOf(e.getMessage())),
+                option);
     }
 
     private static String whyNot(InetSocketAddress address, String reason) {
         if (address.isUnresolved()) {
-            return "The host name cannot be resolved; choose another address with --listen";
+            return "The host name cannot be resolved; choose another address";
         }
         if (reason.contains("in use")) {
-            return "Is another program using the port? Choose another with --listen";
+            return "Is another program using the port? Choose another";
         }
-        return "Is it an address of this machine, and may this user take the port? Choose another with --listen";
+        return "Is it an address of this machine, and may this user take the port? Choose another";
     }
 
     /** The opening of a durable engine can be cut short. One in memory has to save what it has loaded. */
@@ -231,7 +240,10 @@ final class Node {
         try {
             server.start();
         } catch (IOException e) {
-            sayCannotListen(settings, e);
+            sayCannotListen(settings, "--listen", settings.listen(), e);
+            return false;
+        }
+        if (redis.isPresent() && !start(redis.get())) {
             return false;
         }
         LOG.info(
@@ -248,6 +260,21 @@ final class Node {
         pod.ifPresent(layers::startSupervisor);
         ports.scheduler().execute(this::watchHealth);
         return true;
+    }
+
+    private boolean start(RedisServices port) {
+        try {
+            port.start();
+            return true;
+        } catch (IOException e) {
+            sayCannotListen(settings, "--redis", port.address(), e);
+            return false;
+        }
+    }
+
+    /** The Redis port, once it has started; 0 if there is none. */
+    int redisPort() {
+        return redis.map(RedisServices::port).orElse(0);
     }
 
     /** The port on which it listens, once it has started. */
@@ -284,7 +311,7 @@ final class Node {
         }
     }
 
-    private static boolean isServing(@Nullable LocalReplication replication) {
+    static boolean isServing(@Nullable LocalReplication replication) {
         if (replication == null) {
             return true;
         }
@@ -313,6 +340,7 @@ final class Node {
         LOG.info("node {} stops", settings.name());
         pod.ifPresent(PodSupervisor::stop);
         server.leaveService();
+        redis.ifPresent(RedisServices::stop);
         drain(layers.replication());
         metrics.close();
         layers.leave();

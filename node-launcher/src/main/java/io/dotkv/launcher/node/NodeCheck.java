@@ -15,6 +15,11 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * {@code dotkv node --check}: finds what would fail the start of a node whose options are valid. It only reads, takes
@@ -46,18 +51,26 @@ final class NodeCheck {
     }
 
     private static void checkAddresses(NodeSettings settings) {
-        HostPort listen = settings.listen();
-        checkHost("--listen", listen);
-        settings.metrics().listen().ifPresent(metrics -> {
-            checkHost("--metrics", metrics);
-            refuse(
-                    listen.port() != 0
-                            && metrics.port() == listen.port()
-                            && (metrics.isWildcard()
-                                    || listen.isWildcard()
-                                    || metrics.socketAddress().equals(listen.socketAddress())),
-                    "--metrics and --listen have the same port");
+        Map<String, HostPort> addresses = new LinkedHashMap<>();
+        addresses.put("--listen", settings.listen());
+        settings.metrics().listen().ifPresent(metrics -> addresses.put("--metrics", metrics));
+        settings.redis().ifPresent(redis -> addresses.put("--redis", redis.listen()));
+        List<String> before = new ArrayList<>();
+        addresses.forEach((option, address) -> {
+            checkHost(option, address);
+            before.forEach(other -> refuse(
+                    overlap(address, Objects.requireNonNull(addresses.get(other))),
+                    option + " and " + other + " have the same port"));
+            before.add(option);
         });
+    }
+
+    private static boolean overlap(HostPort one, HostPort other) {
+        return one.port() != 0
+                && one.port() == other.port()
+                && (one.isWildcard()
+                        || other.isWildcard()
+                        || one.socketAddress().equals(other.socketAddress()));
     }
 
     private static void checkHost(String option, HostPort address) {

@@ -155,6 +155,9 @@ public final class NodeCommand implements Callable<Integer> {
     private RetainOption retain = new RetainOption();
 
     @Mixin
+    private RedisOptions redis = new RedisOptions();
+
+    @Mixin
     private MetricsOptions metrics = new MetricsOptions();
 
     @Option(
@@ -279,6 +282,7 @@ public final class NodeCommand implements Callable<Integer> {
                 metrics.settings(running.contains(Service.REPLICATION)),
                 memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable(), isEmbedded),
                 security.settings(nodeName().name(), listen),
+                redis.settings(running.contains(Service.REPLICATION), security),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
         kubernetes.check(settings);
         return settings;

@@ -7,6 +7,7 @@ import io.dotkv.discovery.DiscoverySettings;
 import io.dotkv.discovery.Seed;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.net.HostPort;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.security.SecuritySettings;
@@ -51,6 +52,7 @@ import java.util.TreeMap;
  * @param metrics where metrics go
  * @param memory how the memory is divided
  * @param security TLS, authentication and the audit log
+ * @param redis the Redis port, if there is one
  * @param parentPid the process to end with
  */
 record NodeSettings(
@@ -70,6 +72,7 @@ record NodeSettings(
         MetricsSettings metrics,
         MemoryPlan memory,
         SecuritySettings security,
+        Optional<RedisChoice> redis,
         OptionalLong parentPid) {
     private static final int MIN_KEY_BYTES = 8 << 20;
     private static final int BESIDE_LARGEST_VALUE = 4 << 20;
@@ -185,6 +188,9 @@ record NodeSettings(
      * @param isJoinOnly whether it leaves that to other nodes
      */
     record Joining(DiscoverySettings discovery, int expect, boolean isJoinOnly) {}
+
+    /** @param level of the commands in database 0 */
+    record RedisChoice(HostPort listen, Consistency level) {}
 
     /** Addresses of layers of this node that run in other processes. */
     record Remote(Optional<HostPort> storage, Optional<HostPort> gossip, Optional<HostPort> cluster) {}

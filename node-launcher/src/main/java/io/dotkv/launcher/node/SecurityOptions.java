@@ -102,13 +102,18 @@ public final class SecurityOptions {
         }
     }
 
-    /** The settings that the options make, or a usage error if they do not fit a node. */
-    public SecuritySettings settings(String node, HostPort listen) {
+    /** Refuses an address that would be open to other machines by accident. */
+    void requireProtected(String option, HostPort listen) {
         InetAddress address = listen.socketAddress().getAddress();
         refuse(
                 certs == null && !isInsecure && address != null && !address.isLoopbackAddress(),
-                "--listen " + listen
+                option + " " + listen
                         + " can be reached from other machines. Add --certs FOLDER (see dotkv cert --help), or --insecure, which lets everybody read, change and delete all data");
+    }
+
+    /** The settings that the options make, or a usage error if they do not fit a node. */
+    public SecuritySettings settings(String node, HostPort listen) {
+        requireProtected("--listen", listen);
         refuse(
                 certs == null
                         && (authority != null || jwtKeys != null || auditFolder != null || !auditedPrefixes.isEmpty()),

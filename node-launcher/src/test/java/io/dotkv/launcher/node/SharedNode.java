@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.redis.RespClient;
 import io.dotkv.proto.replication.v1.DeleteManyRequest;
 import io.dotkv.proto.replication.v1.DeleteRequest;
 import io.dotkv.proto.replication.v1.DeleteResult;
@@ -69,6 +70,11 @@ public final class SharedNode implements BeforeEachCallback {
         return new Endpoint("127.0.0.1", Objects.requireNonNull(running).node.port());
     }
 
+    /** A new connection to its Redis port. */
+    public static RespClient redis() {
+        return RespClient.to(Objects.requireNonNull(running).node.redisPort());
+    }
+
     public static Channel channel() {
         return Objects.requireNonNull(running).channels.to(endpoint());
     }
@@ -99,6 +105,7 @@ public final class SharedNode implements BeforeEachCallback {
                         .parseArgs(
                                 "--name=n1",
                                 "--listen=127.0.0.1:0",
+                                "--redis=127.0.0.1:0",
                                 "--engine=memory",
                                 "--partitions=16",
                                 "--data=" + data);

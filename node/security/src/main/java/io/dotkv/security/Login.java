@@ -17,6 +17,7 @@ final class Login implements Principal {
     private final AccessControl control;
     private final Supplier<Caller> credentials;
     private volatile Checked last;
+    private volatile BytesInFlight bytes = BytesInFlight.UNLIMITED;
 
     private record Checked(long round, Caller caller) {}
 
@@ -45,6 +46,18 @@ final class Login implements Principal {
             last = known;
         }
         return known.caller;
+    }
+
+    /** Makes this the login of one connection, whose bytes count for its user. */
+    BytesInFlight countBytes() {
+        if (caller().kind() == Caller.Kind.USER) {
+            bytes = control.quotaOf(caller().user()).shareOf(() -> caller().user());
+        }
+        return bytes;
+    }
+
+    BytesInFlight bytes() {
+        return bytes;
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.proto.security.v1.Protection;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
 import io.dotkv.security.policy.PolicyRegister;
 import io.dotkv.server.Guard;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.limits.RequestSize;
 import io.dotkv.tls.CertificateAuthority;
+import io.dotkv.tls.DeniedException;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.PeerNegotiator;
 import io.grpc.BindableService;
@@ -187,6 +189,17 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     public Principal login(OpenConnection connection, @Nullable String authorization) {
         return control.<Principal>map(checks -> checks.login(connection, authorization))
                 .orElse(Principal.ANONYMOUS);
+    }
+
+    /** Writes a denial that no wrapper of the client API has seen into the audit log. */
+    public void record(RequestContext context, DeniedException denial) {
+        control.ifPresent(
+                checks -> checks.audit().denied(AuditTrail.CallInfo.of(context), denial.reason(), denial.getMessage()));
+    }
+
+    /** Counts the bytes of one connection of a client. gRPC counts those of each call by itself. */
+    public BytesInFlight bytesOf(Principal client) {
+        return client instanceof Login login ? login.countBytes() : BytesInFlight.UNLIMITED;
     }
 
     /** The client of the present gRPC call of a {@linkplain #guard guarded} service. */

@@ -5,6 +5,8 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.security.v1.User;
 import io.dotkv.tls.DeniedException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** What one user consumes at this node. Any thread. */
 final class UserQuota {
@@ -47,9 +49,7 @@ final class UserQuota {
 
     /** Refuses a call if the other calls of the user fill its limit. So a single message of any size passes. */
     void requireRoom(User user, long ownBytes, Code code) {
-        long limit = user.getLimits().getBytesInFlight() == 0
-                ? bytes.maxBytes()
-                : user.getLimits().getBytesInFlight();
+        long limit = limitOf(user);
         if (bytes.heldBytes() - ownBytes >= limit) {
             throw new DeniedException(
                     code,
@@ -58,5 +58,33 @@ final class UserQuota {
                             + " bytes in flight. Retry with fewer concurrent calls.",
                     200);
         }
+    }
+
+    private long limitOf(User user) {
+        return user.getLimits().getBytesInFlight() == 0
+                ? bytes.maxBytes()
+                : user.getLimits().getBytesInFlight();
+    }
+
+    /** @param user gives the present limits */
+    BytesInFlight shareOf(Supplier<User> user) {
+        return new BytesInFlight() {
+            private final AtomicLong own = new AtomicLong();
+
+            @Override
+            public void hold(long total) {
+                addBytes(total - own.getAndSet(total));
+            }
+
+            @Override
+            public boolean isScarce() {
+                return bytes.heldBytes() >= limitOf(user.get()) / 2;
+            }
+
+            @Override
+            public void requireRoom() {
+                UserQuota.this.requireRoom(user.get(), own.get(), Code.RESOURCE_EXHAUSTED);
+            }
+        };
     }
 }

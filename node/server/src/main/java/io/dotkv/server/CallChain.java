@@ -1,5 +1,6 @@
 package io.dotkv.server;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
@@ -47,9 +48,9 @@ public final class CallChain {
     private final ReflectingClients reflecting = new ReflectingClients();
     private final CallObservers observers;
 
-    CallChain(ServerSettings settings, Guard guard, HeldCalls held, CallObservers observers) {
+    CallChain(ServerSettings settings, Guard guard, HeldCalls held, CallObservers observers, ByteBudget unsent) {
         this.compression = settings.compression();
-        this.parsed = new ParsedRequests(settings.memory().unsentAnswerBytes(), guard);
+        this.parsed = new ParsedRequests(unsent, guard);
         this.guard = guard;
         this.held = held;
         this.observers = observers;

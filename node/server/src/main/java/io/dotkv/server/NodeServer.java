@@ -1,10 +1,12 @@
 package io.dotkv.server;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.FileLimits;
+import io.dotkv.server.connection.SidePort;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.dotkv.server.limits.IncomingRequests;
@@ -20,16 +22,16 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +57,9 @@ public final class NodeServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
     private final HealthStatusManager health = new HealthStatusManager();
-    private final Connections connections;
-    private final Optional<Supplier<SslContext>> tls;
+    private final ConnectionGate gate;
+    private final EventLoops loops;
+    private final ByteBudget unsent;
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.monotonicNanos());
     private final WatchedConnections watched = new WatchedConnections(pauses, clock);
@@ -72,14 +75,14 @@ public final class NodeServer {
             List<LayerService> services,
             CallObservers observers) {
         MemoryPlan memory = settings.memory();
-        this.connections = new Connections(
-                Connections.bound(FileLimits.ofProcess(), memory), guard.connectionsPerAddress(), System::nanoTime);
-        this.tls = guard.certificates().map(own -> own::server);
+        this.loops = loops;
+        this.gate = newGate(guard, memory, loops.workers());
+        this.unsent = new ByteBudget(memory.unsentAnswerBytes());
         this.names = services.stream().map(LayerService::name).toList();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .bossEventLoopGroup(loops.workers())
                 .workerEventLoopGroup(loops.workers())
-                .channelFactory(() -> guarded(loops.newServerChannel(), loops.workers(), memory.anonymousBytes()))
+                .channelFactory(() -> guarded(loops.newServerChannel()))
                 .protocolNegotiator(watched)
                 .directExecutor()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -93,7 +96,7 @@ public final class NodeServer {
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(new IncomingRequests(memory.incomingBytes()));
         observers.tracers().forEach(builder::addStreamTracerFactory);
-        CallChain chain = new CallChain(settings, guard, new HeldCalls(watched), observers);
+        CallChain chain = new CallChain(settings, guard, new HeldCalls(watched), observers, unsent);
         Stream.of(
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance(),
@@ -112,18 +115,39 @@ public final class NodeServer {
         return ProtoReflectionService.newInstance();
     }
 
-    private ServerChannel guarded(ServerChannel channel, ScheduledExecutorService timer, long anonymousBytes) {
+    private ConnectionGate newGate(Guard guard, MemoryPlan memory, ScheduledExecutorService timer) {
         Executor inAMinute = task -> {
             var _ = timer.schedule(task, 1, TimeUnit.MINUTES);
         };
-        channel.pipeline()
-                .addLast(new ConnectionGate(
-                        connections,
-                        new TurnedAway(LOG::warn, inAMinute),
-                        new HealthRoute(() -> serving).responder(),
-                        tls,
-                        anonymousBytes));
+        return new ConnectionGate(
+                new Connections(
+                        Connections.bound(FileLimits.ofProcess(), memory),
+                        guard.connectionsPerAddress(),
+                        System::nanoTime),
+                new TurnedAway(LOG::warn, inAMinute),
+                new HealthRoute(() -> serving).responder(),
+                guard.certificates().map(own -> own::server),
+                memory.anonymousBytes());
+    }
+
+    private ServerChannel guarded(ServerChannel channel) {
+        channel.pipeline().addLast(gate);
         return channel;
+    }
+
+    /** Opens a port for another protocol. Its caller closes it. */
+    public SidePort listen(InetSocketAddress address, SidePort.Protocol protocol) throws IOException {
+        ChannelFactory<ServerChannel> sockets = loops::newServerChannel;
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(loops.workers())
+                .channelFactory(sockets)
+                .childOption(ChannelOption.SO_KEEPALIVE, true);
+        return new SidePort(address, bootstrap, gate, protocol);
+    }
+
+    /** Counts the answers of all protocols that have not gone out. */
+    public ByteBudget unsentAnswers() {
+        return unsent;
     }
 
     public void start() throws IOException {

@@ -31,10 +31,10 @@ final class ParsedRequests implements ServerInterceptor {
     private final ByteBudget unsent;
     private final Guard security;
 
-    /** @param unsentBytes how many bytes of answers to single calls may wait to go out */
-    ParsedRequests(long unsentBytes, Guard security) {
+    /** @param unsent counts the answers to single calls that wait to go out */
+    ParsedRequests(ByteBudget unsent, Guard security) {
         this.security = security;
-        unsent = new ByteBudget(unsentBytes);
+        this.unsent = unsent;
     }
 
     /** The same service, which parses its requests inside the call. */

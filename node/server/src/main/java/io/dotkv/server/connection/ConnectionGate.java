@@ -2,6 +2,7 @@ package io.dotkv.server.connection;
 
 import io.dotkv.server.http.HttpResponder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -46,7 +47,22 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-        Channel channel = (Channel) accepted;
+        admit(context, (Channel) accepted, connection -> new FirstBytes(connection, tls, http, turnedAway));
+    }
+
+    /** The same gate, with the same counts, before a port of another protocol. */
+    ChannelHandler before(SidePort.Protocol protocol) {
+        SidePort.Protocol secured =
+                tls.isEmpty() ? protocol : connection -> new TlsOrPlain(connection, tls.get(), turnedAway, protocol);
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object accepted) {
+                admit(context, (Channel) accepted, secured);
+            }
+        };
+    }
+
+    private void admit(ChannelHandlerContext context, Channel channel, SidePort.Protocol protocol) {
         Optional<OpenConnection> taken = isFlooding(channel) ? Optional.empty() : connections.take(channel);
         if (taken.isEmpty()) {
             turnedAway.count(TurnedAway.Reason.TOO_MANY, channel.remoteAddress());
@@ -60,8 +76,8 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         } else {
             connection.trust();
         }
-        channel.pipeline().addLast(new FirstBytes(connection, tls, http, turnedAway));
-        context.fireChannelRead(accepted);
+        channel.pipeline().addLast(protocol.serve(connection));
+        context.fireChannelRead(channel);
     }
 
     private boolean isFlooding(Channel channel) {

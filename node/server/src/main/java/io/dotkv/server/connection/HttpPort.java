@@ -31,24 +31,27 @@ public final class HttpPort implements AutoCloseable {
     public HttpPort(
             InetSocketAddress address, ServerBootstrap loops, Optional<Supplier<SslContext>> tls, HttpResponder http)
             throws IOException {
-        ChannelFuture bound = loops.childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        OpenConnection connection = new OpenConnection(channel, System::nanoTime);
-                        tls.ifPresent(newest -> channel.pipeline()
-                                .addLast(new AnonymousThrottle(budget, memory, connection))
-                                .addLast(newest.get().newHandler(channel.alloc())));
-                        http.admit(channel, connection::abort, () -> {}).forEach(channel.pipeline()::addLast);
-                    }
-                })
-                .bind(address)
-                .awaitUninterruptibly();
+        loops.childHandler(new ChannelInitializer<Channel>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                OpenConnection connection = new OpenConnection(channel, System::nanoTime);
+                tls.ifPresent(newest -> channel.pipeline()
+                        .addLast(new AnonymousThrottle(budget, memory, connection))
+                        .addLast(newest.get().newHandler(channel.alloc())));
+                http.admit(channel, connection::abort, () -> {}).forEach(channel.pipeline()::addLast);
+            }
+        });
+        listening = bind(loops, address);
+    }
+
+    static Channel bind(ServerBootstrap loops, InetSocketAddress address) throws IOException {
+        ChannelFuture bound = loops.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             String reason = Objects.requireNonNullElse(bound.cause().getMessage(), "the host name cannot be resolved");
             // Epoll names the system call before the reason.
             throw new IOException(reason.replaceFirst("^bind.*?: ", ""));
         }
-        listening = bound.channel();
+        return bound.channel();
     }
 
     public int port() {

@@ -39,6 +39,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     private volatile long lastReadNanos;
     private volatile boolean peer;
     private volatile boolean reflected;
+    private volatile boolean busy;
     private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean trusted;
     private volatile boolean encrypted;
@@ -156,7 +157,14 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     /** Whether it is that of a client, and has no call under way. */
     boolean isUnused() {
-        return !peer && !hasCalls();
+        return !peer && !busy && !hasCalls();
+    }
+
+    /** Notes whether a client of a {@link SidePort} waits for something, which counts as a call. */
+    public void setBusy(boolean now) {
+        if (busy != now) {
+            busy = now;
+        }
     }
 
     private boolean hasCalls() {

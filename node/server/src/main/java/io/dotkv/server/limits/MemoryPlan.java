@@ -157,6 +157,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 20;
     }
 
+    /** Of the heap: commands that the Redis port has read, whole or in part, and not answered. */
+    public long commandBytes() {
+        return heap / 8;
+    }
+
     /** Of the heap: calls and replies of one stream to a storage. */
     public long exchangeBytes() {
         return heap / 32;

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -149,6 +150,32 @@ public final class NodeMetrics implements AutoCloseable {
                 "By",
                 "Large answers of watches and backups that clients have not received.",
                 () -> (double) bytes.getAsLong());
+    }
+
+    /** The maps are read at each collection. Those of replies have the names of commands as their keys. */
+    public void observeRedis(
+            LongSupplier connections,
+            Map<String, LongAdder> replies,
+            Map<String, LongAdder> errors,
+            Map<?, LongAdder> cuts) {
+        metrics.gauge("dotkv.redis.connections", "", "Open connections to the Redis port.", () ->
+                (double) connections.getAsLong());
+        metrics.observe("redis", () -> replies, of -> {
+            of.by("command", _ -> replies)
+                    .counter("dotkv.redis.commands", "", "Redis commands that were answered.", LongAdder::doubleValue);
+            of.by("command", _ -> errors)
+                    .counter(
+                            "dotkv.redis.errors",
+                            "",
+                            "Those of them whose reply was an error.",
+                            LongAdder::doubleValue);
+            of.by("reason", _ -> cuts)
+                    .counter(
+                            "dotkv.redis.closed",
+                            "",
+                            "Redis connections that the node has ended.",
+                            LongAdder::doubleValue);
+        });
     }
 
     public void observe(LogQueue log) {

@@ -7,6 +7,7 @@ import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.metrics.DoubleHistogram;
 import java.util.EnumSet;
@@ -114,6 +115,7 @@ public final class OperationMetrics {
             case Operation.Read read -> time("get", read.level());
             case Operation.ReadContent(Operation.Read read) -> time("read", read.level());
             case Operation.Scan scan -> time("scan", scan.level());
+            case RunCommands commands -> time("commands", commands.level());
             case LockOperation.Lock lock -> waitFor(lock);
             default -> null;
         };

@@ -9,6 +9,7 @@ import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.opentelemetry.api.trace.SpanContext;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -71,6 +72,7 @@ record TracedApi(NodeTracer tracer, SlowRequestLog slow, ClientApi next) impleme
 
     private static String levelOf(Operation<?> operation) {
         return switch (operation) {
+            case RunCommands commands -> commands.level().name();
             case Operation.Coordinated onKeys -> onKeys.level().name();
             case Operation.ReadContent(Operation.Read read) -> read.level().name();
             case BatchOperation.CombineSets sets

@@ -1,0 +1,40 @@
+package io.dotkv.launcher.node;
+
+import io.dotkv.cli.api.HostPortConverter;
+import io.dotkv.cli.api.UsageException;
+import io.dotkv.net.HostPort;
+import io.dotkv.replication.api.Consistency;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of a node for the Redis port. */
+final class RedisOptions {
+
+    @Option(
+            names = "--redis",
+            paramLabel = "HOST:PORT",
+            converter = HostPortConverter.class,
+            description =
+                    "Serve the Redis protocol at this address, with the TLS and the users of --listen. Default: off.")
+    private @Nullable HostPort listen;
+
+    @Option(
+            names = "--redis-consistency",
+            paramLabel = "LEVEL",
+            defaultValue = "quorum",
+            description =
+                    "Level of Redis commands in database 0: one, two, quorum, all, local_quorum. With one, a node "
+                            + "that is cut off goes on. Default: ${DEFAULT-VALUE}.")
+    private Consistency level = Consistency.QUORUM;
+
+    /** The settings that the options make, or a usage error. */
+    Optional<NodeSettings.RedisChoice> settings(boolean runsReplication, SecurityOptions security) {
+        if (listen == null) {
+            return Optional.empty();
+        }
+        UsageException.refuse(!runsReplication, "--redis is for the process that runs the replication layer");
+        security.requireProtected("--redis", listen);
+        return Optional.of(new NodeSettings.RedisChoice(listen, level));
+    }
+}

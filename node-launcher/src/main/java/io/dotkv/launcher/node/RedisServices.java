@@ -1,0 +1,128 @@
+package io.dotkv.launcher.node;
+
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.net.HostPort;
+import io.dotkv.redis.connection.ConfigParameter;
+import io.dotkv.redis.connection.ConnectionCommands;
+import io.dotkv.redis.connection.NodeFacts;
+import io.dotkv.redis.database.DatabaseSettings;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.port.PortStatistics;
+import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.session.Sessions;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.server.NodeServer;
+import io.dotkv.server.connection.Connections;
+import io.dotkv.server.connection.FileLimits;
+import io.dotkv.server.connection.SidePort;
+import io.dotkv.storage.local.StorageSettings;
+import io.dotkv.telemetry.metrics.NodeMetrics;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Puts together the Redis port of a node, and opens and closes it. */
+final class RedisServices {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RedisServices.class);
+    private static final long FINISH_MILLIS = 2_000;
+
+    private final NodeSettings settings;
+    private final NodeSettings.RedisChoice choice;
+    private final NodeServer server;
+    private final RedisPort port;
+    private volatile @Nullable SidePort listening;
+
+    RedisServices(NodeSettings settings, Ports ports, Layers layers, NodeServer server) {
+        this.settings = settings;
+        this.choice = settings.redis().orElseThrow();
+        this.server = server;
+        NodeSettings.RequestLimits limits = settings.requests();
+        ClientApi api = layers.clientApi();
+        Databases databases = new Databases(
+                api,
+                ports.clock(),
+                ports.random(),
+                new DatabaseSettings(choice.level(), limits.defaultDeadline().toNanos(), limits.maxValueBytes()));
+        Sessions sessions = new Sessions(databases);
+        this.port = new RedisPort(
+                sessions,
+                api,
+                ports.security(),
+                new ByteBudget(settings.memory().commandBytes()),
+                server.unsentAnswers());
+        NodeFacts facts = new NodeFacts(
+                settings.name().name(),
+                Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),
+                this::port,
+                Connections.bound(FileLimits.ofProcess(), settings.memory()),
+                () -> Node.isServing(layers.replication()));
+        ConnectionCommands.addTo(sessions.commands(), port, facts, parameters(facts));
+    }
+
+    /** What is true of a node in the words of Redis. */
+    private List<ConfigParameter> parameters(NodeFacts facts) {
+        boolean isDurable = settings.storage().engine().isDurable();
+        boolean isSynced = settings.storage().durability() == StorageSettings.Durability.SYNC;
+        return List.of(
+                ConfigParameter.fixed("appendonly", isDurable ? "yes" : "no"),
+                ConfigParameter.fixed("appendfsync", !isDurable ? "no" : isSynced ? "always" : "everysec"),
+                ConfigParameter.fixed("save", ""),
+                ConfigParameter.fixed("databases", 2),
+                ConfigParameter.fixed("cluster-enabled", "no"),
+                ConfigParameter.fixed("maxclients", facts.maxConnections()),
+                ConfigParameter.fixed("maxmemory", 0),
+                ConfigParameter.fixed("maxmemory-policy", "noeviction"),
+                ConfigParameter.fixed("proto-max-bulk-len", settings.requests().maxValueBytes()),
+                ConfigParameter.fixed("timeout", 0));
+    }
+
+    void observeBy(NodeMetrics metrics) {
+        PortStatistics counted = port.statistics();
+        metrics.observeRedis(counted::connections, counted.commands(), counted.errors(), counted.cuts());
+    }
+
+    HostPort address() {
+        return choice.listen();
+    }
+
+    void start() throws IOException {
+        listening = server.listen(choice.listen().socketAddress(), port);
+        LOG.info(
+                "node {} speaks the Redis protocol on {}",
+                settings.name(),
+                new HostPort(address().host(), port()));
+    }
+
+    /** On which it listens, once it has started. */
+    int port() {
+        SidePort open = listening;
+        return open == null ? 0 : open.port();
+    }
+
+    /** Answers the commands that have arrived, and closes all connections. */
+    void stop() {
+        SidePort open = listening;
+        if (open == null) {
+            return;
+        }
+        open.close();
+        try {
+            port.finish().get(FINISH_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.warn(
+                    "{} Redis connections were still busy after {} ms and are closed",
+                    port.statistics().connections(),
+                    FINISH_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        var _ = port.abort();
+    }
+}

@@ -1,0 +1,226 @@
+package io.dotkv.redis.connection;
+
+import static io.dotkv.redis.connection.Subcommands.integer;
+import static io.dotkv.redis.connection.Subcommands.lower;
+import static io.dotkv.redis.connection.Subcommands.text;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.port.ClientConnection;
+import io.dotkv.redis.port.ClientProfile;
+import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.session.Session;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** {@code CLIENT}. A user sees and ends its own connections to this node, and an admin all of them. */
+record ClientCommand(RedisPort port) {
+
+    private static final int MAX_LABEL_BYTES = 1024;
+    private static final int MAX_FILTER_WORDS = 256;
+    private static final String NO_ID = "ERR client-id should be greater than 0";
+
+    Subcommands subcommands() {
+        Subcommands all = new Subcommands("client");
+        all.add("ID", 0, 0, (client, _) -> Reply.of(client.id()));
+        all.add("INFO", 0, 0, (client, _) -> Reply.text(lineOf(client)));
+        all.add("GETNAME", 0, 0, (client, _) -> nameOf(client.profile()));
+        all.add("SETNAME <name>", 1, 1, (client, words) -> {
+            client.profile().setName(label("Client names", words.getFirst()));
+            return Reply.OK;
+        });
+        all.add("SETINFO (LIB-NAME|LIB-VER) <value>", 2, 2, ClientCommand::setInfo);
+        all.add("REPLY (ON|OFF|SKIP)", 1, 1, ClientCommand::reply);
+        all.addLater(
+                "LIST [ID <id> ...] [TYPE|USER|ADDR|LADDR|MAXAGE|SKIPME <value>] ...", 0, MAX_FILTER_WORDS, this::list);
+        all.addLater(
+                "KILL (<ip:port>|(ID|TYPE|USER|ADDR|LADDR|MAXAGE|SKIPME <value>) ...)",
+                1,
+                MAX_FILTER_WORDS,
+                this::kill);
+        all.addLater("UNBLOCK <id> [TIMEOUT|ERROR]", 1, 2, this::unblock);
+        return all;
+    }
+
+    /** A word that can stand in the line of a connection. */
+    static String label(String what, Bytes word) {
+        String label = text(word);
+        if (!label.chars().allMatch(each -> each >= '!' && each <= '~')) {
+            throw new CommandException("ERR " + what + " cannot contain spaces, newlines or special characters.");
+        }
+        if (label.length() > MAX_LABEL_BYTES) {
+            throw new CommandException("ERR " + what + " cannot be longer than " + MAX_LABEL_BYTES + " bytes.");
+        }
+        return label;
+    }
+
+    private static Reply nameOf(ClientProfile profile) {
+        return profile.name().isEmpty() ? Reply.NIL : Reply.text(profile.name());
+    }
+
+    private static Reply setInfo(ClientConnection client, List<Bytes> words) {
+        String option = Subcommands.quoted(words.getFirst());
+        switch (lower(words.getFirst())) {
+            case "lib-name" -> client.profile().setLibrary(label(option, words.get(1)));
+            case "lib-ver" -> client.profile().setLibraryVersion(label(option, words.get(1)));
+            default -> throw new CommandException("ERR Unrecognized option '" + option + "'");
+        }
+        return Reply.OK;
+    }
+
+    private static Reply reply(ClientConnection client, List<Bytes> words) {
+        ClientProfile profile = client.profile();
+        profile.dropReplies(
+                switch (lower(words.getFirst())) {
+                    case "on" -> 0;
+                    case "off" -> Long.MAX_VALUE;
+                    case "skip" -> Math.max(profile.unwantedReplies(), 2);
+                    default -> throw Subcommands.syntaxError();
+                });
+        return Reply.OK;
+    }
+
+    private CompletionStage<Reply> list(ClientConnection caller, List<Bytes> words) {
+        record Line(long id, String text) {}
+        return each(caller, filterOf(caller, words, false), client -> new Line(client.id(), lineOf(client)))
+                .thenApply(lines -> Reply.text(lines.stream()
+                        .sorted(Comparator.comparingLong(Line::id))
+                        .map(Line::text)
+                        .collect(Collectors.joining())));
+    }
+
+    private CompletionStage<Reply> kill(ClientConnection caller, List<Bytes> words) {
+        boolean isByAddress = words.size() == 1;
+        Predicate<ClientConnection> filter = isByAddress
+                ? filterOf(caller, List.of(Bytes.utf8("addr"), words.getFirst()), false)
+                : filterOf(caller, words, true);
+        return each(caller, filter, client -> {
+                    if (client.id() == caller.id()) {
+                        client.session().quit();
+                    } else {
+                        client.abort();
+                    }
+                    return true;
+                })
+                .thenApply(killed -> !isByAddress
+                        ? Reply.of(killed.size())
+                        : killed.isEmpty() ? new Reply.Failed("ERR No such client") : Reply.OK);
+    }
+
+    private CompletionStage<Reply> unblock(ClientConnection caller, List<Bytes> words) {
+        long id = integer(words.getFirst(), "ERR value is not an integer or out of range");
+        @Nullable
+        Reply answer = switch (words.size() == 1 ? "timeout" : lower(words.get(1))) {
+            case "timeout" -> null;
+            case "error" -> new Reply.Failed("UNBLOCKED client unblocked via CLIENT UNBLOCK");
+            default -> throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        };
+        return each(caller, client -> client.id() == id && client.session().isBlocked(), client -> {
+                    client.session().unblock(answer);
+                    return true;
+                })
+                .thenApply(unblocked -> Reply.of(unblocked.size()));
+    }
+
+    private <T> CompletionStage<List<T>> each(
+            ClientConnection caller, Predicate<ClientConnection> filter, Function<ClientConnection, T> action) {
+        boolean isAdmin = caller.login().isAdmin();
+        String user = caller.login().user();
+        return port.survey(client -> Optional.of(client)
+                .filter(_ -> isAdmin
+                        || (!client.login().isStranger()
+                                && client.login().user().equals(user)))
+                .filter(filter)
+                .map(action));
+    }
+
+    private static Predicate<ClientConnection> filterOf(
+            ClientConnection caller, List<Bytes> words, boolean skipsCaller) {
+        List<Predicate<ClientConnection>> all = new ArrayList<>();
+        Set<Long> ids = new HashSet<>();
+        boolean skips = skipsCaller;
+        for (int at = 0; at < words.size(); at += 2) {
+            if (at + 1 == words.size()) {
+                throw Subcommands.syntaxError();
+            }
+            String option = lower(words.get(at));
+            if (option.equals("id")) {
+                ids.add(idOf(words.get(at + 1)));
+                while (at + 2 < words.size() && text(words.get(at + 2)).matches("\\d+")) {
+                    ids.add(idOf(words.get(++at + 1)));
+                }
+            } else if (option.equals("skipme")) {
+                skips = isYes(words.get(at + 1));
+            } else {
+                all.add(filterOf(option, words.get(at + 1)));
+            }
+        }
+        long skipped = skips ? caller.id() : 0;
+        return client -> client.id() != skipped
+                && (ids.isEmpty() || ids.contains(client.id()))
+                && all.stream().allMatch(filter -> filter.test(client));
+    }
+
+    private static Predicate<ClientConnection> filterOf(String option, Bytes word) {
+        String value = text(word);
+        return switch (option) {
+            case "addr" -> client -> client.login().peer().equals(value);
+            case "laddr" -> client -> client.localAddress().equals(value);
+            case "user" -> client -> client.login().user().equals(value);
+            case "maxage" -> {
+                long seconds = integer(word, "ERR maxage is not an integer or out of range");
+                yield client -> client.ageSeconds() >= seconds;
+            }
+            case "type" ->
+                switch (lower(word)) {
+                    case "normal" -> client -> !client.session().isSubscribed();
+                    case "pubsub" -> client -> client.session().isSubscribed();
+                    case "master", "primary", "replica", "slave" -> _ -> false;
+                    default -> throw new CommandException("ERR Unknown client type '" + Subcommands.quoted(word) + "'");
+                };
+            default -> throw Subcommands.syntaxError();
+        };
+    }
+
+    private static long idOf(Bytes word) {
+        long id = integer(word, NO_ID);
+        if (id < 1) {
+            throw new CommandException(NO_ID);
+        }
+        return id;
+    }
+
+    private static boolean isYes(Bytes word) {
+        return switch (lower(word)) {
+            case "yes" -> true;
+            case "no" -> false;
+            default -> throw Subcommands.syntaxError();
+        };
+    }
+
+    private static String lineOf(ClientConnection client) {
+        Session session = client.session();
+        ClientProfile profile = client.profile();
+        String flags = (session.isSubscribed() ? "P" : "")
+                + (session.queuedCommands() >= 0 ? "x" : "")
+                + (session.isBlocked() ? "b" : "");
+        return "id=" + client.id() + " addr=" + client.login().peer() + " laddr=" + client.localAddress()
+                + " name=" + profile.name() + " age=" + client.ageSeconds() + " idle=" + client.idleSeconds()
+                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=" + session.database()
+                + " multi=" + session.queuedCommands() + " qbuf=" + session.backlogBytes()
+                + " omem=" + client.unsentBytes() + " cmd=" + profile.lastCommand() + " user="
+                + client.login().user()
+                + " resp=" + session.protocol() + " lib-name=" + profile.library()
+                + " lib-ver=" + profile.libraryVersion() + "\n";
+    }
+}

@@ -1,0 +1,117 @@
+package io.dotkv.redis.connection;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code COMMAND}, from the table of commands. It has no {@code DOCS}: {@code redis-cli} then shows its own help and
+ * hints.
+ */
+final class CommandCommand implements Handler.Local {
+
+    private static final int MAX_NAMES = 1024;
+
+    private final CommandTable table;
+    private final Subcommands subcommands = new Subcommands("command");
+
+    CommandCommand(CommandTable table) {
+        this.table = table;
+        subcommands.add("COUNT", 0, 0, (_, _) -> Reply.of(table.all().size()));
+        subcommands.add("INFO [<name> ...]", 0, MAX_NAMES, (_, names) -> info(names));
+        subcommands.add("LIST [FILTERBY PATTERN <pattern>]", 0, 3, (_, words) -> list(words));
+        subcommands.add("GETKEYS <command> [<arg> ...]", 1, Integer.MAX_VALUE, (_, words) -> keysOf(words));
+    }
+
+    @Override
+    public CompletionStage<Reply> run(Session session, Request request) {
+        return request.words().size() == 1
+                ? CompletableFuture.completedFuture(info(List.of()))
+                : subcommands.run(session, request);
+    }
+
+    private Reply info(List<Bytes> names) {
+        return Reply.array(
+                names.isEmpty()
+                        ? table.all().stream().map(CommandCommand::describe).toList()
+                        : names.stream().map(name -> describe(table.find(name))).toList());
+    }
+
+    private static Reply describe(@Nullable CommandSpec command) {
+        if (command == null) {
+            return Reply.NIL;
+        }
+        KeyPositions keys = command.keys();
+        List<Reply> flags = Stream.concat(
+                        command.flags().stream().flatMap(flag -> nameOf(flag).stream()),
+                        keys.countAt() > 0 ? Stream.of("movablekeys") : Stream.empty())
+                .<Reply>map(Reply.Status::new)
+                .toList();
+        Reply none = new Reply.Items(Reply.Shape.SET, List.of());
+        return Reply.array(List.of(
+                Reply.text(command.name()),
+                Reply.of(command.arity()),
+                new Reply.Items(Reply.Shape.SET, flags),
+                Reply.of(keys.first()),
+                Reply.of(keys.last()),
+                Reply.of(keys.step()),
+                none,
+                none,
+                none,
+                none));
+    }
+
+    /** Of the flags that Redis has too. */
+    private static Optional<String> nameOf(CommandSpec.Flag flag) {
+        return Optional.ofNullable(Map.of(
+                        CommandSpec.Flag.WRITE, "write",
+                        CommandSpec.Flag.READONLY, "readonly",
+                        CommandSpec.Flag.BLOCKING, "blocking",
+                        CommandSpec.Flag.NO_AUTH, "no_auth",
+                        CommandSpec.Flag.NO_SCRIPT, "noscript",
+                        CommandSpec.Flag.NO_MULTI, "no_multi")
+                .get(flag));
+    }
+
+    private Reply list(List<Bytes> words) {
+        boolean isByPattern = words.size() == 3
+                && Subcommands.lower(words.get(0)).equals("filterby")
+                && Subcommands.lower(words.get(1)).equals("pattern");
+        if (!words.isEmpty() && !isByPattern) {
+            throw Subcommands.syntaxError();
+        }
+        return Reply.array(table.all().stream()
+                .map(CommandSpec::name)
+                .filter(name -> !isByPattern || ConfigCommand.matches(words.getLast(), name))
+                .map(Reply::text)
+                .toList());
+    }
+
+    private Reply keysOf(List<Bytes> words) {
+        CommandSpec command = table.find(words.getFirst());
+        if (command == null) {
+            throw new CommandException("ERR Invalid command specified");
+        }
+        if (command.keys().equals(KeyPositions.NONE)) {
+            throw new CommandException("ERR The command has no key arguments");
+        }
+        if (!command.takes(words.size())) {
+            throw new CommandException("ERR Invalid number of arguments specified for command");
+        }
+        return Reply.array(
+                command.keys().in(new Request(words)).stream().map(Reply::of).toList());
+    }
+}

@@ -1,0 +1,47 @@
+package io.dotkv.redis.connection;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** {@code CONFIG}. It knows only the parameters that have a meaning here. */
+record ConfigCommand(List<ConfigParameter> parameters) {
+
+    private static final int MAX_WORDS = 256;
+
+    Subcommands subcommands() {
+        Subcommands all = new Subcommands("config");
+        all.add("GET <pattern> ...", 1, MAX_WORDS, (_, patterns) -> get(patterns));
+        all.addLater(
+                "SET <parameter> <value>",
+                2,
+                2,
+                (client, words) -> named(words.getFirst()).set(client.session(), Subcommands.text(words.getLast())));
+        return all;
+    }
+
+    /** Whether a name in lower case matches a pattern in any case. */
+    static boolean matches(Bytes pattern, String name) {
+        String prefix = Subcommands.lower(pattern);
+        return prefix.endsWith("*") ? name.startsWith(prefix.substring(0, prefix.length() - 1)) : name.equals(prefix);
+    }
+
+    private Reply get(List<Bytes> patterns) {
+        Map<String, Reply> found = new TreeMap<>();
+        parameters.stream()
+                .filter(each -> patterns.stream().anyMatch(pattern -> matches(pattern, each.name())))
+                .forEach(each -> found.put(each.name(), Reply.text(each.value())));
+        return ConnectionCommands.mapOf(found);
+    }
+
+    private ConfigParameter named(Bytes name) {
+        return parameters.stream()
+                .filter(each -> each.name().equals(Subcommands.lower(name)))
+                .findFirst()
+                .orElseThrow(() -> new CommandException("ERR Unknown option or number of arguments for CONFIG SET - '"
+                        + Subcommands.quoted(name) + "'"));
+    }
+}

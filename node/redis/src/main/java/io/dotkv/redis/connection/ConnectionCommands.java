@@ -1,0 +1,177 @@
+package io.dotkv.redis.connection;
+
+import static io.dotkv.redis.connection.Subcommands.clientOf;
+import static io.dotkv.redis.connection.Subcommands.text;
+import static io.dotkv.redis.session.CommandSpec.Flag.NO_AUTH;
+import static io.dotkv.redis.session.CommandSpec.Flag.NO_MULTI;
+import static io.dotkv.redis.session.CommandSpec.Flag.NO_SCRIPT;
+import static io.dotkv.redis.session.CommandSpec.Flag.UNQUEUED;
+import static io.dotkv.redis.session.CommandSpec.Flag.WHILE_SUBSCRIBED;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.port.ClientConnection;
+import io.dotkv.redis.port.ClientLogin;
+import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.Session;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** The table of the commands of this package, and those of them that have no subcommands. */
+public final class ConnectionCommands {
+
+    private ConnectionCommands() {}
+
+    public static void addTo(CommandTable table, RedisPort port, NodeFacts node, List<ConfigParameter> parameters) {
+        List.of(
+                        immediate("ping", -1, ConnectionCommands::ping, WHILE_SUBSCRIBED),
+                        immediate(
+                                "echo",
+                                2,
+                                (_, request) -> Reply.of(request.words().get(1))),
+                        immediate("time", 1, (_, _) -> time()),
+                        immediate("role", 1, (_, _) -> role(), NO_SCRIPT),
+                        immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, NO_SCRIPT, NO_MULTI),
+                        immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, NO_SCRIPT, NO_MULTI),
+                        immediate(
+                                "quit",
+                                -1,
+                                (session, _) -> quit(session),
+                                NO_AUTH,
+                                NO_SCRIPT,
+                                UNQUEUED,
+                                WHILE_SUBSCRIBED),
+                        immediate(
+                                "reset",
+                                1,
+                                (session, _) -> reset(session),
+                                NO_AUTH,
+                                NO_SCRIPT,
+                                UNQUEUED,
+                                WHILE_SUBSCRIBED),
+                        CommandSpec.local("client", -2, new ClientCommand(port).subcommands(), NO_SCRIPT),
+                        CommandSpec.local("command", -1, new CommandCommand(table)),
+                        CommandSpec.local("config", -2, new ConfigCommand(parameters).subcommands(), NO_SCRIPT),
+                        CommandSpec.local("info", -1, new InfoCommand(port, node)))
+                .forEach(table::add);
+    }
+
+    private static CommandSpec immediate(
+            String name, int arity, BiFunction<Session, Request, Reply> answer, CommandSpec.Flag... flags) {
+        return CommandSpec.local(name, arity, Handler.immediate(answer), flags);
+    }
+
+    private static Reply ping(Session session, Request request) {
+        List<Bytes> words = request.words();
+        if (words.size() > 2) {
+            throw Subcommands.wrongArity("ping");
+        }
+        if (session.isSubscribed() && session.protocol() == 2) {
+            return Reply.array(List.of(Reply.text("pong"), Reply.of(words.size() == 2 ? words.get(1) : Bytes.EMPTY)));
+        }
+        return words.size() == 2 ? Reply.of(words.get(1)) : new Reply.Status("PONG");
+    }
+
+    private static Reply time() {
+        Instant now = Instant.now();
+        return Reply.array(List.of(
+                Reply.text(Long.toString(now.getEpochSecond())), Reply.text(Integer.toString(now.getNano() / 1000))));
+    }
+
+    /** Every node takes writes, and has no replicas in the sense of Redis. */
+    private static Reply role() {
+        return Reply.array(List.of(Reply.text("master"), Reply.of(0), Reply.array(List.of())));
+    }
+
+    private static Reply quit(Session session) {
+        session.quit();
+        return Reply.OK;
+    }
+
+    private static Reply reset(Session session) {
+        ClientConnection client = clientOf(session);
+        session.reset();
+        client.profile().setName("");
+        client.profile().dropReplies(0);
+        return client.login().byConnection().orElse(new Reply.Status("RESET"));
+    }
+
+    private static Reply auth(Session session, Request request) {
+        List<Bytes> words = request.words();
+        ClientLogin login = clientOf(session).login();
+        if (words.size() > 3) {
+            throw Subcommands.syntaxError();
+        }
+        if (words.size() == 2 && !login.hasPasswords()) {
+            throw new CommandException(
+                    "ERR AUTH <password> called without any password configured for the default user."
+                            + " Are you sure your configuration is correct?");
+        }
+        login.byToken(words.size() == 2 ? ClientLogin.DEFAULT_USER : text(words.get(1)), text(words.getLast()));
+        return Reply.OK;
+    }
+
+    private static Reply hello(Session session, Request request) {
+        List<Bytes> words = request.words();
+        ClientConnection client = clientOf(session);
+        long protocol = words.size() == 1
+                ? session.protocol()
+                : Subcommands.integer(words.get(1), "ERR Protocol version is not an integer or out of range");
+        if (protocol != 2 && protocol != 3) {
+            throw new CommandException("NOPROTO unsupported protocol version");
+        }
+        String name = client.profile().name();
+        int authAt = 0;
+        for (int at = 2; at < words.size(); at++) {
+            String option = Subcommands.lower(words.get(at));
+            if (option.equals("auth") && at + 2 < words.size()) {
+                authAt = at;
+                at += 2;
+            } else if (option.equals("setname") && at + 1 < words.size()) {
+                name = ClientCommand.label("Client names", words.get(++at));
+            } else {
+                throw new CommandException(
+                        "ERR Syntax error in HELLO option '" + Subcommands.quoted(words.get(at)) + "'");
+            }
+        }
+        if (authAt > 0) {
+            client.login().byToken(text(words.get(authAt + 1)), text(words.get(authAt + 2)));
+        }
+        if (client.login().isStranger()) {
+            throw new CommandException("NOAUTH HELLO must be called with the client already authenticated, otherwise"
+                    + " send HELLO <proto> AUTH <user> <pass>");
+        }
+        client.profile().setName(name);
+        session.protocol((int) protocol);
+        return greeting(protocol, client.id());
+    }
+
+    private static Reply greeting(long protocol, long id) {
+        Map<String, Reply> fields = new LinkedHashMap<>();
+        fields.put("server", Reply.text("dotkv"));
+        fields.put("version", Reply.text(NodeFacts.REDIS_VERSION));
+        fields.put("proto", Reply.of(protocol));
+        fields.put("id", Reply.of(id));
+        fields.put("mode", Reply.text("standalone"));
+        fields.put("role", Reply.text("master"));
+        fields.put("modules", Reply.array(List.of()));
+        return mapOf(fields);
+    }
+
+    static Reply mapOf(Map<String, Reply> fields) {
+        return new Reply.Items(
+                Reply.Shape.MAP,
+                fields.entrySet().stream()
+                        .flatMap(field -> Stream.of(Reply.text(field.getKey()), field.getValue()))
+                        .toList());
+    }
+}

@@ -1,0 +1,386 @@
+package io.dotkv.redis.port;
+
+import com.google.common.base.Ascii;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.port.PortStatistics.Cut;
+import io.dotkv.redis.resp.BadFrameException;
+import io.dotkv.redis.resp.ReplyEncoder;
+import io.dotkv.redis.resp.RequestDecoder;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.Connection;
+import io.dotkv.redis.session.Session;
+import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.tls.DeniedException;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection between its socket and its session.
+ *
+ * <p>It reads on while replies wait, because many libraries send a whole pipeline before they read. It stops reading
+ * when its backlog is large, or the memory of the node or the user is scarce. A client that holds memory and neither
+ * sends nor reads is closed.
+ *
+ * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived whole are
+ * still answered. Only one that is blocked is given up.
+ *
+ * <p>Threading: the loop of the connection.
+ */
+@SuppressWarnings("NullAway.Init") // Netty calls handlerAdded before anything else.
+public final class ClientConnection extends ChannelDuplexHandler implements Connection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+    private static final int MAX_BACKLOG_BYTES = 8 << 20;
+
+    /** What a connection may hold of requests even when the memory is scarce. */
+    private static final int SMALL_BYTES = 4 << 10;
+
+    /** Counted in ticks, so that a pause of this process does not count. */
+    private static final int STALL_SECONDS = 30;
+
+    private static final long ENDING_POLL_MILLIS = 5;
+    private static final Reply NO_ROOM = new Reply.Failed(
+            Errors.NOT_APPLIED + " The node has no room for a request or reply of this size at present. (OVERLOADED)");
+
+    private final RedisPort port;
+    private final OpenConnection connection;
+    private final long id;
+    private final long openedNanos = System.nanoTime();
+    private final ClientProfile profile = new ClientProfile();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private RequestDecoder decoder = new RequestDecoder();
+    private ChannelHandlerContext context;
+    private Session session;
+    private ClientLogin login;
+    private ReplyBuffer replies;
+    private ReplyEncoder encoder;
+    private State state = State.READING;
+    private @Nullable Reply lastWords;
+    private long readNanos = openedNanos;
+    private long receivedBytes;
+    private long heldBytes;
+    private boolean isPaused;
+    private boolean wasUnwritable;
+    private boolean isWatched;
+
+    private enum State {
+        READING,
+        /** Answers what it has. */
+        ENDING,
+        /** Sends what it has answered. */
+        FLUSHING,
+        CLOSED
+    }
+
+    ClientConnection(RedisPort port, OpenConnection connection, long id) {
+        this.port = port;
+        this.connection = connection;
+        this.id = id;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        replies = new ReplyBuffer(added, port.replies(), this::review);
+        encoder = new ReplyEncoder(replies);
+        session = port.sessions().open(this, new LoopScheduler(added.channel().eventLoop()), null);
+        login = new ClientLogin(port, connection, session, () -> cut(Cut.CREDENTIALS));
+        lastWords = login.byConnection().orElse(null);
+        port.add(added.channel().eventLoop(), this);
+        added.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        var _ = added.channel().closeFuture().addListener(_ -> {
+            state = State.CLOSED;
+            // A write that fails closes the channel inside a call of the session.
+            session.scheduler().execute(this::release);
+        });
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ignored, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            if (state == State.READING && lastWords != null) {
+                refuse(Cut.CREDENTIALS, lastWords);
+            }
+            receivedBytes += bytes.readableBytes();
+            readNanos = System.nanoTime();
+            decode(bytes.nioBuffer());
+        } catch (BadFrameException broken) {
+            refuse(Cut.PROTOCOL_ERROR, broken.reply());
+        } finally {
+            bytes.release();
+        }
+        dispatch();
+        requireRoomForPart();
+    }
+
+    private void decode(ByteBuffer in) {
+        Request request;
+        while (state == State.READING && (request = decoder.next(in, login.isStranger())) != null) {
+            if (isHttp(request)) {
+                cut(Cut.HTTP);
+                return;
+            }
+            session.submit(request);
+            if (login.isStranger()) {
+                // If this is AUTH, the next request may be large.
+                dispatch();
+            }
+        }
+    }
+
+    /** A web page can make a browser send commands in the body of a request to localhost. */
+    private static boolean isHttp(Request request) {
+        byte[] name = request.words().getFirst().array();
+        boolean mayBe = (name.length == 4 && (name[1] | ' ') == 'o') || (name.length == 5 && name[4] == ':');
+        return mayBe
+                && (Ascii.equalsIgnoreCase(request.name(), "post")
+                        || request.name().equals("host:"));
+    }
+
+    private void dispatch() {
+        if (state == State.READING || state == State.ENDING) {
+            session.dispatch();
+        }
+    }
+
+    private void requireRoomForPart() {
+        if (decoder.heldBytes() <= SMALL_BYTES) {
+            return;
+        }
+        try {
+            login.bytes().requireRoom();
+            if (port.requests().isExceeded() && port.requests().heldBytes() > heldBytes) {
+                refuse(Cut.NO_ROOM, NO_ROOM);
+            }
+        } catch (DeniedException denial) {
+            login.record(denial);
+            refuse(Cut.NO_ROOM, ClientLogin.errorOf(denial));
+        }
+    }
+
+    @Override
+    public void send(Reply reply, @Nullable CommandSpec command) {
+        if (state == State.FLUSHING || state == State.CLOSED) {
+            return;
+        }
+        boolean isPush = reply instanceof Reply.Items items && items.shape() == Reply.Shape.PUSH;
+        boolean isRead = command != null && command.has(CommandSpec.Flag.READONLY);
+        Reply sent = isRead && !replies.hasRoomFor(Reply.weightBytes(reply)) ? NO_ROOM : reply;
+        if (!isPush) {
+            port.statistics().answered(command, sent);
+        }
+        if (login.isStranger() && Errors.hasCode(reply, "NOAUTH")) {
+            login.recordRefusal();
+        }
+        if (isPush
+                ? replies.unsentBytes() > ReplyBuffer.MAX_BYTES || replies.isOverdrawn()
+                : !isRead && replies.isOverdrawn()) {
+            cut(Cut.SLOW_CLIENT);
+        } else if (isPush || profile.takes(command)) {
+            encoder.write(sent, session.protocol() == 3);
+            replies.flushSoon();
+        }
+    }
+
+    @Override
+    public void flush() {
+        account();
+    }
+
+    @Override
+    public boolean isWritable() {
+        boolean isWritable = (state == State.READING || state == State.ENDING) && replies.isWritable();
+        wasUnwritable |= !isWritable;
+        return isWritable;
+    }
+
+    @Override
+    public void close() {
+        if (state != State.CLOSED) {
+            state = State.FLUSHING;
+            replies.flushSoon();
+        }
+    }
+
+    /** The node makes room for others, or the client's certificate has expired. */
+    @Override
+    public void close(ChannelHandlerContext ignored, ChannelPromise promise) {
+        var _ = finish().thenRun(promise::trySuccess);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ignored, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            var _ = finish();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ignored, Throwable cause) {
+        if (!(cause instanceof IOException || cause instanceof DecoderException)) {
+            LOG.error("The Redis connection of {} is closed after an error", login.peer(), cause);
+        }
+        abort();
+    }
+
+    /** Takes no more requests; completes when the connection is closed. */
+    CompletableFuture<Void> finish() {
+        if (state == State.READING) {
+            state = State.ENDING;
+            decoder = new RequestDecoder();
+            closeWhenAnswered();
+        }
+        return closed;
+    }
+
+    private void closeWhenAnswered() {
+        if (state != State.ENDING) {
+            return;
+        }
+        if (!session.isIdle() && !session.isBlocked()) {
+            var _ = context.executor().schedule(this::closeWhenAnswered, ENDING_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        if (lastWords != null && !session.isBlocked()) {
+            encoder.write(lastWords, false);
+        }
+        close();
+        session.close();
+    }
+
+    private void refuse(Cut why, Reply error) {
+        port.statistics().cut(why);
+        lastWords = error;
+        var _ = finish();
+    }
+
+    private void cut(Cut why) {
+        if (state != State.CLOSED) {
+            port.statistics().cut(why);
+            LOG.debug("The Redis connection of {} is closed: {}", login.peer(), why);
+            abort();
+        }
+    }
+
+    /** Closes at once. What has not begun is not done, and what has not gone out is dropped. */
+    public void abort() {
+        state = State.CLOSED;
+        connection.abort();
+    }
+
+    /** After replies have gone to the socket. */
+    private void review() {
+        if (state == State.FLUSHING && replies.unsentBytes() == 0) {
+            state = State.CLOSED;
+            var _ = context.close();
+        }
+        if (wasUnwritable && replies.isWritable()) {
+            wasUnwritable = false;
+            dispatch();
+        }
+        account();
+    }
+
+    private void account() {
+        if (state == State.CLOSED) {
+            return;
+        }
+        long backlog = session.backlogBytes();
+        long unsent = replies.unsentBytes();
+        ByteBudget all = port.requests();
+        long held = backlog + decoder.heldBytes();
+        all.add(held - heldBytes);
+        heldBytes = held;
+        login.bytes().hold(held + unsent);
+        connection.setBusy(held + unsent > 0 || session.isSubscribed() || session.queuedCommands() >= 0);
+        boolean pauses = backlog > MAX_BACKLOG_BYTES
+                || (backlog > SMALL_BYTES
+                        && (all.heldBytes() > all.maxBytes() / 2
+                                || login.bytes().isScarce()));
+        if (pauses || isPaused) {
+            context.channel().config().setAutoRead(!pauses);
+        }
+        isPaused = pauses;
+        if (!isWatched && waitsForClient()) {
+            watch(progress(), 0);
+        }
+    }
+
+    private boolean waitsForClient() {
+        return state != State.CLOSED && (replies.isStuck() || (!isPaused && decoder.heldBytes() > SMALL_BYTES));
+    }
+
+    private long progress() {
+        return replies.isStuck() ? replies.sentBytes() : -receivedBytes;
+    }
+
+    private void watch(long before, int stalledSeconds) {
+        isWatched = waitsForClient();
+        long now = progress();
+        int stalled = now == before ? stalledSeconds + 1 : 0;
+        if (isWatched && stalled > STALL_SECONDS) {
+            cut(Cut.SLOW_CLIENT);
+        } else if (isWatched) {
+            var _ = context.executor().schedule(() -> watch(now, stalled), 1, TimeUnit.SECONDS);
+        }
+    }
+
+    private void release() {
+        session.close();
+        login.end();
+        replies.discard();
+        port.requests().release(heldBytes);
+        port.remove(context.channel().eventLoop(), this);
+        closed.complete(null);
+    }
+
+    /** Unique among the connections that this process has had. */
+    public long id() {
+        return id;
+    }
+
+    public Session session() {
+        return session;
+    }
+
+    public ClientLogin login() {
+        return login;
+    }
+
+    public ClientProfile profile() {
+        return profile;
+    }
+
+    public String localAddress() {
+        return String.valueOf(context.channel().localAddress()).replaceFirst("^.*/", "");
+    }
+
+    public long ageSeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - openedNanos);
+    }
+
+    /** Since the client has last sent anything. */
+    public long idleSeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - readNanos);
+    }
+
+    public long unsentBytes() {
+        return replies.unsentBytes();
+    }
+}

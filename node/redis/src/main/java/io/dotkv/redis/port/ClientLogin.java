@@ -1,0 +1,155 @@
+package io.dotkv.redis.port;
+
+import com.google.rpc.Code;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.security.BytesInFlight;
+import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.tls.DeniedException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who the client of one connection is. A certificate logs it in at once, and so does a node that needs no credentials.
+ * Otherwise it is a stranger until it sends a token. The connection ends when the credentials do.
+ *
+ * <p>Threading: the loop of the connection.
+ */
+public final class ClientLogin {
+
+    /** The name of a client without credentials, and the name that goes with any token. */
+    public static final String DEFAULT_USER = "default";
+
+    private static final String RPC = "redis";
+
+    /** Such a certificate says nothing about its client, who may still have a token. */
+    private static final Set<String> OF_NOBODY = Set.of("UNKNOWN_USER", "WRONG_CLUSTER");
+
+    private final RedisPort port;
+    private final OpenConnection connection;
+    private final Session session;
+    private final Runnable onExpiry;
+    private Principal principal = Principal.ANONYMOUS;
+    private BytesInFlight bytes = BytesInFlight.UNLIMITED;
+    private @Nullable Future<?> validity;
+
+    ClientLogin(RedisPort port, OpenConnection connection, Session session, Runnable onExpiry) {
+        this.port = port;
+        this.connection = connection;
+        this.session = session;
+        this.onExpiry = onExpiry;
+    }
+
+    public boolean isStranger() {
+        return validity == null;
+    }
+
+    /** Whether the node has users at all. */
+    public boolean hasPasswords() {
+        return port.security().certificates().isPresent();
+    }
+
+    public String user() {
+        return principal.name().isEmpty() ? DEFAULT_USER : principal.name();
+    }
+
+    public boolean isAdmin() {
+        return !isStranger() && principal.has(Access.Role.ADMIN.anywhere());
+    }
+
+    /** The address of the client. */
+    public String peer() {
+        return connection.from().toString().replaceFirst("^/", "");
+    }
+
+    /** Forgets any token. Returns the error for a connection on which no login can succeed. */
+    public Optional<Reply> byConnection() {
+        end();
+        session.authenticate(null);
+        try {
+            Principal found = port.security().login(connection, null);
+            if (!found.name().isEmpty() || found.has(Access.Role.READ.anywhere())) {
+                begin(found);
+            }
+            return Optional.empty();
+        } catch (DeniedException denial) {
+            record(denial);
+            return OF_NOBODY.contains(denial.reason()) ? Optional.empty() : Optional.of(errorOf(denial));
+        }
+    }
+
+    /** Logs in with a token or JWT as the password. After a {@link CommandException} the former login holds. */
+    public void byToken(String user, String token) {
+        try {
+            Principal found = port.security().login(connection, "Bearer " + token);
+            if (!user.equals(DEFAULT_USER) && (found.name().isEmpty() || !user.equals(found.name()))) {
+                throw new DeniedException(Code.UNAUTHENTICATED, "INVALID_TOKEN", "The token is of another user.");
+            }
+            end();
+            begin(found);
+        } catch (DeniedException denial) {
+            record(denial);
+            throw new CommandException(
+                    denial.code() == Code.UNAUTHENTICATED
+                            ? "WRONGPASS invalid username-password pair or user is disabled."
+                            : errorOf(denial).text());
+        }
+    }
+
+    /** Audits a command that the client has sent as a stranger. */
+    void recordRefusal() {
+        record(new DeniedException(Code.UNAUTHENTICATED, "NO_CREDENTIALS", "The client has not sent AUTH."));
+    }
+
+    void record(DeniedException denial) {
+        port.security().record(contextOf(principal), denial);
+    }
+
+    static Reply.Failed errorOf(DeniedException denial) {
+        String sentence = denial.reason().equals("TLS_REQUIRED")
+                ? "This node requires TLS. Use a rediss:// URL, or redis-cli --tls."
+                : denial.getMessage();
+        return new Reply.Failed((denial.code() == Code.UNAUTHENTICATED ? "NOAUTH" : Errors.NOT_APPLIED) + " " + sentence
+                + " (" + denial.reason() + ")");
+    }
+
+    BytesInFlight bytes() {
+        return bytes;
+    }
+
+    private RequestContext contextOf(Principal caller) {
+        return new RequestContext(caller, this::peer, RPC, RPC, TraceContext.NONE);
+    }
+
+    private void begin(Principal found) {
+        principal = found;
+        bytes = port.security().bytesOf(found);
+        RequestContext context = contextOf(found);
+        session.authenticate(context);
+        CompletableFuture<?> lasting =
+                port.api().execute(context, new Operation.Session()).toCompletableFuture();
+        validity = lasting;
+        var _ = lasting.thenRunAsync(onExpiry, session.scheduler()::execute);
+    }
+
+    /** The session keeps its context, for a command that is still running. */
+    void end() {
+        if (validity != null) {
+            validity.cancel(false);
+        }
+        validity = null;
+        bytes.hold(0);
+        bytes = BytesInFlight.UNLIMITED;
+        principal = Principal.ANONYMOUS;
+    }
+}

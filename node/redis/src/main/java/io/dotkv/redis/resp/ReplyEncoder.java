@@ -1,0 +1,109 @@
+package io.dotkv.redis.resp;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.netty.buffer.ByteBuf;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Writes replies in RESP2 or RESP3. One thread at a time. */
+public final class ReplyEncoder {
+
+    /** A type, the longest number and CRLF. */
+    private static final int HEAD_BYTES = 24;
+
+    private static final short CRLF = '\r' << 8 | '\n';
+
+    private final Sink sink;
+
+    /** Where the bytes go, in pieces, so that a large reply needs no large buffer. */
+    public interface Sink {
+
+        /** The most room that is asked for at once. */
+        int PIECE_BYTES = 16 << 10;
+
+        /** The buffer for the next bytes, which takes so many. */
+        ByteBuf room(int bytes);
+    }
+
+    public ReplyEncoder(Sink sink) {
+        this.sink = sink;
+    }
+
+    public void write(Reply reply, boolean isResp3) {
+        switch (reply) {
+            case Reply.Bulk(Bytes bytes) -> bulk(bytes.array());
+            case Reply.Status(String text) -> line('+', text);
+            case Reply.Int(long value) -> head(':', value);
+            case Reply.Failed(String text) -> line('-', text);
+            case Reply.Nil _ when isResp3 -> line('_', "");
+            case Reply.Nil(boolean isArray) -> head(isArray ? '*' : '$', -1);
+            case Reply.Real(double value) when isResp3 -> line(',', textOf(value));
+            case Reply.Real(double value) -> bulk(Bytes.utf8(textOf(value)).array());
+            case Reply.Items(Reply.Shape shape, List<Reply> items) ->
+                items(isResp3 ? shape : Reply.Shape.ARRAY, items, isResp3);
+        }
+    }
+
+    private void items(Reply.Shape shape, List<Reply> items, boolean isResp3) {
+        switch (shape) {
+            case ARRAY -> head('*', items.size());
+            case SET -> head('~', items.size());
+            case PUSH -> head('>', items.size());
+            case MAP -> head('%', items.size() / 2);
+            case PAIRS -> head('*', items.size() / 2);
+        }
+        int index = 0;
+        for (Reply item : items) {
+            if (shape == Reply.Shape.PAIRS && index++ % 2 == 0) {
+                head('*', 2);
+            }
+            write(item, isResp3);
+        }
+    }
+
+    private static String textOf(double value) {
+        if (!Double.isFinite(value)) {
+            return Double.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
+        }
+        return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+    }
+
+    private void bulk(byte[] bytes) {
+        head('$', bytes.length);
+        body(bytes);
+    }
+
+    /** The text can quote a client, and must not end its line. */
+    private void line(char type, String text) {
+        sink.room(1).writeByte(type);
+        body(text.replace('\r', ' ').replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void body(byte[] bytes) {
+        int at = 0;
+        for (; bytes.length - at > Sink.PIECE_BYTES - 2; at += Sink.PIECE_BYTES - 2) {
+            sink.room(Sink.PIECE_BYTES).writeBytes(bytes, at, Sink.PIECE_BYTES - 2);
+        }
+        int rest = bytes.length - at;
+        sink.room(rest + 2).writeBytes(bytes, at, rest).writeShort(CRLF);
+    }
+
+    private void head(char type, long number) {
+        ByteBuf out = sink.room(HEAD_BYTES).writeByte(type);
+        if (number < 0) {
+            out.writeCharSequence(Long.toString(number), StandardCharsets.US_ASCII);
+        } else {
+            digits(number, out);
+        }
+        out.writeShort(CRLF);
+    }
+
+    private static void digits(long number, ByteBuf out) {
+        if (number >= 10) {
+            digits(number / 10, out);
+        }
+        out.writeByte('0' + (int) (number % 10));
+    }
+}
