@@ -3,9 +3,26 @@ package io.dotkv.commands;
 /** Ends a command with an error, and without any change. */
 public final class CommandException extends RuntimeException {
 
+    public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
+
     /** @param text begins with a code, such as {@code ERR} */
     public CommandException(String text) {
         super(text, null, false, false);
+    }
+
+    public static CommandException syntax() {
+        return new CommandException("ERR syntax error");
+    }
+
+    public static CommandException arity(String verb) {
+        return new CommandException("ERR wrong number of arguments for '" + verb + "' command");
+    }
+
+    /** Ends the command with this error, unless all is well. */
+    public static void unless(boolean isWell, String text) {
+        if (!isWell) {
+            throw new CommandException(text);
+        }
     }
 
     public Reply reply() {

@@ -36,7 +36,7 @@ public sealed interface Reply {
         SET,
         /** Keys and values in turn. */
         MAP,
-        /** An array of arrays with two items each. */
+        /** An array of arrays with two items each. The list has the items of all pairs in turn. */
         PAIRS,
         /** A message that answers no request. */
         PUSH

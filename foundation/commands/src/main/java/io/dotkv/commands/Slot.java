@@ -1,7 +1,10 @@
 package io.dotkv.commands;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.KeyState;
+import io.dotkv.kernel.collections.Kind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key of a running command.
@@ -11,4 +14,57 @@ import io.dotkv.kernel.collections.KeyState;
  *     it
  * @param maxValueBytes of a string, a field's value or a list element
  */
-public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes) {}
+public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes) {
+
+    boolean exists() {
+        return state.kind() != null;
+    }
+
+    /**
+     * Whether the key holds a kind.
+     *
+     * @throws CommandException if it holds only others
+     */
+    boolean holds(Kind kind) {
+        if (state.has(kind)) {
+            return true;
+        }
+        CommandException.unless(!exists(), CommandException.WRONG_TYPE);
+        return false;
+    }
+
+    /** The string, or null for an absent key. */
+    @Nullable
+    Bytes string() {
+        return holds(Kind.STRING) ? state.string() : null;
+    }
+
+    void putString(Bytes value) {
+        checkLength(value.length());
+        edit.putString(value);
+    }
+
+    void checkLength(long valueBytes) {
+        if (valueBytes > maxValueBytes) {
+            throw new CommandException("ERR string exceeds maximum allowed size (" + maxValueBytes + " bytes)");
+        }
+    }
+
+    /** Lets the key expire. A time that has come deletes it. */
+    void expireAt(long millis) {
+        if (millis <= nowMillis) {
+            edit.clear();
+        } else {
+            edit.expireAt(millis);
+        }
+    }
+
+    /** Takes the expiry away, and says whether there was one. */
+    boolean persist() {
+        boolean expires = state.expiresMillis() != 0;
+        if (expires) {
+            edit.expireAt(0);
+        }
+        return expires;
+    }
+}

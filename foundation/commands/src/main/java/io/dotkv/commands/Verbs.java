@@ -28,7 +28,20 @@ public final class Verbs {
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
     static {
-        Stream.of(List.of(HOLD, HOLD_TAG, RELEASE, RELEASE_TAG, VERSION))
+        Stream.of(
+                        List.of(HOLD, HOLD_TAG, RELEASE, RELEASE_TAG, VERSION),
+                        TransferVerbs.ALL,
+                        KeyVerbs.ALL,
+                        StringVerbs.ALL,
+                        SubstringVerbs.ALL,
+                        CounterVerbs.ALL,
+                        HashVerbs.ALL,
+                        SetVerbs.ALL,
+                        ScoreVerbs.ALL,
+                        RangeVerbs.ALL,
+                        ListVerbs.ALL,
+                        ListSearchVerbs.ALL,
+                        ScanVerbs.ALL)
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
     }

@@ -35,6 +35,7 @@ public final class Edit {
     private static final Remove REMOVE = new Remove();
 
     private boolean clears;
+    private boolean changesElements;
     private @Nullable Kind kind;
     private @Nullable Bytes string;
     private OptionalLong amount = OptionalLong.empty();
@@ -61,6 +62,13 @@ public final class Edit {
         change(of, element.name(), new Put(element));
     }
 
+    /** Puts an element as it is already. No reader sees a change. */
+    public void keep(Kind of, Element element) {
+        boolean before = changesElements;
+        put(of, element);
+        changesElements = before;
+    }
+
     public void add(Kind of, Element result, BigDecimal added) {
         change(of, result.name(), new Add(result, added));
     }
@@ -80,6 +88,7 @@ public final class Edit {
             elements = new LinkedHashMap<>();
         }
         elements.put(name, change);
+        changesElements = true;
     }
 
     private void writes(Kind of) {
@@ -91,6 +100,11 @@ public final class Edit {
 
     public boolean isEmpty() {
         return !clears && kind == null && expiry.isEmpty();
+    }
+
+    /** Whether it does more than {@linkplain #keep keep} elements. */
+    public boolean isVisible() {
+        return clears || changesElements || string != null || expiry.isPresent();
     }
 
     public boolean clears() {

@@ -18,6 +18,9 @@ public record Element(Bytes name, Bytes rank, Bytes value) {
     /** The most bytes of a name. */
     public static final int MAX_NAME_BYTES = 1 << 20;
 
+    /** The most bytes of a member of a sorted set, which is part of a key of the engine. */
+    public static final int MAX_SORTED_NAME_BYTES = 32 << 10;
+
     /** The most bytes of a rank. */
     public static final int MAX_RANK_BYTES = 1_000;
 

@@ -1,0 +1,80 @@
+package io.dotkv.commands;
+
+import io.dotkv.kernel.Bytes;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/** Scores as text, read and written as Valkey does. */
+public final class Doubles {
+
+    static final String NOT_A_FLOAT = "ERR value is not a valid float";
+
+    /** The most bytes of a number. */
+    static final int MAX_BYTES = 5 * 1024 - 1;
+
+    static final Pattern DECIMAL = Pattern.compile("[+-]?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?");
+    static final Pattern INFINITY = Pattern.compile("[+-]?inf(?:inity)?", Pattern.CASE_INSENSITIVE);
+    static final Pattern ZERO = Pattern.compile("[+-]?[0.]++(?:[eE].*)?");
+
+    private static final double MAX_PLAIN_INTEGER = 0x1p62;
+
+    private Doubles() {}
+
+    /** The number in a word. One that is too large or too small for a double is none, and neither is NaN. */
+    public static OptionalDouble asDouble(Bytes word) {
+        OptionalLong integer = Argument.asInteger(word);
+        if (integer.isPresent()) {
+            return OptionalDouble.of((double) integer.getAsLong());
+        }
+        String text = textOf(word);
+        if (DECIMAL.matcher(text).matches()) {
+            double number = Double.parseDouble(text);
+            boolean isLost = Double.isInfinite(number)
+                    || (number == 0 && !ZERO.matcher(text).matches());
+            return isLost ? OptionalDouble.empty() : OptionalDouble.of(number);
+        }
+        return INFINITY.matcher(text).matches()
+                ? OptionalDouble.of(text.charAt(0) == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY)
+                : OptionalDouble.empty();
+    }
+
+    public static double parse(Bytes word) {
+        return parse(word, NOT_A_FLOAT);
+    }
+
+    /** The number in a word, or else this error. */
+    public static double parse(Bytes word, String error) {
+        return asDouble(word).orElseThrow(() -> new CommandException(error));
+    }
+
+    /** Empty for a word that is too long to be a number. */
+    static String textOf(Bytes word) {
+        return word.length() > MAX_BYTES ? "" : new String(word.array(), StandardCharsets.ISO_8859_1);
+    }
+
+    /** The shortest text that is read as the same number: {@code 3}, {@code 0.1}, {@code 1e+30}, {@code -inf}. */
+    public static String format(double number) {
+        if (Double.isNaN(number)) {
+            return "nan";
+        }
+        String sign = Math.copySign(1, number) < 0 ? "-" : "";
+        double size = Math.abs(number);
+        if (Double.isInfinite(size)) {
+            return sign + "inf";
+        }
+        if (size <= MAX_PLAIN_INTEGER && size == Math.rint(size)) {
+            return sign + (long) size;
+        }
+        BigDecimal shortest = BigDecimal.valueOf(size).stripTrailingZeros();
+        int digits = shortest.precision();
+        int exponent = digits - shortest.scale() - 1;
+        boolean isPlain =
+                shortest.scale() <= 0 ? exponent < digits + 7 : shortest.scale() < 7 || Math.abs(exponent) < 4;
+        return isPlain
+                ? sign + shortest.toPlainString()
+                : sign + shortest.scaleByPowerOfTen(-exponent).toPlainString() + (exponent < 0 ? "e" : "e+") + exponent;
+    }
+}

@@ -1,0 +1,118 @@
+package io.dotkv.commands;
+
+import static io.dotkv.commands.Verb.Effect.READ;
+import static io.dotkv.commands.Verb.Effect.WRITE;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Kind;
+import java.util.EnumSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs for a key of any kind: whether it is there, what it holds, and when it expires. */
+public final class KeyVerbs {
+
+    static final List<Verb> ALL = List.of(
+            new Verb("del", 2, WRITE, KeyVerbs::delete),
+            new Verb("unlink", 2, WRITE, KeyVerbs::delete),
+            new Verb("exists", 2, READ, (_, slot) -> Reply.of(slot.exists())),
+            new Verb("touch", 2, READ, (_, slot) -> Reply.of(slot.exists())),
+            new Verb(
+                    "type",
+                    2,
+                    READ,
+                    (_, slot) -> new Reply.Status(typeName(slot.state().kind()))),
+            expire("expire", ExpiryUnit.EX),
+            expire("pexpire", ExpiryUnit.PX),
+            expire("expireat", ExpiryUnit.EXAT),
+            expire("pexpireat", ExpiryUnit.PXAT),
+            expiry("ttl", ExpiryUnit.EX),
+            expiry("pttl", ExpiryUnit.PX),
+            expiry("expiretime", ExpiryUnit.EXAT),
+            expiry("pexpiretime", ExpiryUnit.PXAT),
+            new Verb("persist", 2, WRITE, (_, slot) -> Reply.of(slot.persist())));
+
+    private enum ExpireIf {
+        NX,
+        XX,
+        GT,
+        LT;
+
+        /** @param present 0 for never */
+        boolean holds(long present, long wanted) {
+            return switch (this) {
+                case NX -> present == 0;
+                case XX -> present != 0;
+                case GT -> present != 0 && wanted > present;
+                case LT -> present == 0 || wanted < present;
+            };
+        }
+    }
+
+    private KeyVerbs() {}
+
+    /** What {@code TYPE} calls a kind, or an absent key. */
+    public static String typeName(@Nullable Kind kind) {
+        return switch (kind) {
+            case null -> "none";
+            case STRING -> "string";
+            case SET -> "set";
+            case HASH -> "hash";
+            case SORTED_SET -> "zset";
+            case LIST -> "list";
+        };
+    }
+
+    private static Reply delete(List<Bytes> words, Slot slot) {
+        boolean exists = slot.exists();
+        if (exists) {
+            slot.edit().clear();
+        }
+        return Reply.of(exists);
+    }
+
+    private static Verb expire(String name, ExpiryUnit unit) {
+        return new Verb(name, -3, WRITE, (words, slot) -> {
+            EnumSet<ExpireIf> conditions = conditions(words.subList(1, words.size()));
+            long millis = unit.millisOf(Argument.integer(words.getFirst()), slot.nowMillis(), name);
+            boolean isSet = slot.exists()
+                    && conditions.stream()
+                            .allMatch(one -> one.holds(slot.state().expiresMillis(), millis));
+            if (isSet) {
+                slot.expireAt(millis);
+            }
+            return Reply.of(isSet);
+        });
+    }
+
+    private static EnumSet<ExpireIf> conditions(List<Bytes> words) {
+        EnumSet<ExpireIf> all = EnumSet.noneOf(ExpireIf.class);
+        for (Bytes word : words) {
+            all.add(
+                    switch (Argument.option(word)) {
+                        case "nx" -> ExpireIf.NX;
+                        case "xx" -> ExpireIf.XX;
+                        case "gt" -> ExpireIf.GT;
+                        case "lt" -> ExpireIf.LT;
+                        default -> throw new CommandException("ERR Unsupported option " + Argument.shown(word));
+                    });
+        }
+        CommandException.unless(
+                !all.contains(ExpireIf.NX) || all.size() == 1,
+                "ERR NX and XX, GT or LT options at the same time are not compatible");
+        CommandException.unless(
+                !all.contains(ExpireIf.GT) || !all.contains(ExpireIf.LT),
+                "ERR GT and LT options at the same time are not compatible");
+        return all;
+    }
+
+    private static Verb expiry(String name, ExpiryUnit unit) {
+        return new Verb(name, 2, READ, (_, slot) -> {
+            if (!slot.exists()) {
+                return Reply.of(-2);
+            }
+            long millis = slot.state().expiresMillis();
+            return Reply.of(millis == 0 ? -1 : unit.amountOf(millis, slot.nowMillis()));
+        });
+    }
+}

@@ -1,0 +1,114 @@
+package io.dotkv.commands;
+
+import static io.dotkv.commands.Verb.Effect.READ;
+import static io.dotkv.commands.Verb.Effect.READ_WRITE;
+import static io.dotkv.commands.Verb.Effect.WRITE;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs of lists that work at an end or by index. */
+final class ListVerbs {
+
+    static final List<Verb> ALL = List.of(
+            push("lpush", false, true),
+            push("rpush", true, true),
+            push("lpushx", false, false),
+            push("rpushx", true, false),
+            pop("lpop", false),
+            pop("rpop", true),
+            new Verb("llen", 2, READ, (_, slot) -> Reply.of(list(slot).size())),
+            new Verb("lindex", 3, READ, ListVerbs::get),
+            new Verb("lset", 4, WRITE, ListVerbs::set),
+            new Verb("lrange", 4, READ, ListVerbs::range),
+            new Verb("ltrim", 4, WRITE, ListVerbs::trim));
+
+    private ListVerbs() {}
+
+    static SlotElements list(Slot slot) {
+        return new SlotElements(slot, Kind.LIST);
+    }
+
+    private static Reply values(List<Element> elements) {
+        ReplyItems items = new ReplyItems();
+        elements.forEach(element -> items.add(element.value()));
+        return items.array();
+    }
+
+    private static Verb push(String name, boolean isAtTail, boolean creates) {
+        return new Verb(name, -3, WRITE, (words, slot) -> {
+            SlotElements list = list(slot);
+            if (!creates && !list.exists()) {
+                return Reply.of(0);
+            }
+            Element end = list.end(isAtTail);
+            for (int index = 0; index < words.size(); index++) {
+                Bytes rank = ListPositions.beyond(end, isAtTail ? index + 1 : -index - 1);
+                list.put(new Element(ListPositions.name(slot.id(), index), rank, words.get(index)));
+            }
+            return Reply.of(list.size() + words.size());
+        });
+    }
+
+    private static Verb pop(String name, boolean isAtTail) {
+        return new Verb(name, -2, READ_WRITE, (words, slot) -> {
+            if (words.size() > 1) {
+                throw CommandException.arity(name);
+            }
+            long count = words.isEmpty() ? 1 : Argument.count(words.getFirst());
+            SlotElements list = list(slot);
+            List<Element> popped = SlotElements.take(list.walk(Range.ALL, isAtTail, 0), count);
+            popped.forEach(list::remove);
+            if (words.isEmpty()) {
+                return popped.isEmpty() ? Reply.NIL : Reply.of(popped.getFirst().value());
+            }
+            return list.exists() ? values(popped) : Reply.NIL_ARRAY;
+        });
+    }
+
+    private static @Nullable Element at(SlotElements list, Bytes word) {
+        long index = Argument.integer(word);
+        List<Element> found = list.slice(IndexRange.of(index, index, list.size()), false);
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    private static Reply get(List<Bytes> words, Slot slot) {
+        SlotElements list = list(slot);
+        Element element = list.exists() ? at(list, words.getFirst()) : null;
+        return element == null ? Reply.NIL : Reply.of(element.value());
+    }
+
+    private static Reply set(List<Bytes> words, Slot slot) {
+        SlotElements list = list(slot);
+        CommandException.unless(list.exists(), "ERR no such key");
+        Element old = at(list, words.get(0));
+        if (old == null) {
+            throw new CommandException("ERR index out of range");
+        }
+        list.put(new Element(old.name(), old.rank(), words.get(1)));
+        return Reply.OK;
+    }
+
+    private static Reply range(List<Bytes> words, Slot slot) {
+        long start = Argument.integer(words.get(0));
+        long stop = Argument.integer(words.get(1));
+        SlotElements list = list(slot);
+        return values(list.slice(IndexRange.of(start, stop, list.size()), false));
+    }
+
+    private static Reply trim(List<Bytes> words, Slot slot) {
+        long start = Argument.integer(words.get(0));
+        long stop = Argument.integer(words.get(1));
+        SlotElements list = list(slot);
+        long size = list.size();
+        IndexRange kept = IndexRange.of(start, stop, size);
+        list.removeAt(new IndexRange(0, kept.first()));
+        list.removeAt(
+                new IndexRange(kept.first() + kept.count(), kept.mirrored(size).first()));
+        return Reply.OK;
+    }
+}

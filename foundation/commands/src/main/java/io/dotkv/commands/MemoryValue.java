@@ -1,0 +1,221 @@
+package io.dotkv.commands;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.KeyState;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SequencedCollection;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key in memory, which holds one kind at a time. Sets and hashes are walked in the order in which their elements
+ * came. One thread.
+ */
+public final class MemoryValue implements KeyState {
+
+    private @Nullable Kind kind;
+    private Bytes string = Bytes.EMPTY;
+    private long expiresMillis;
+    private final Bytes firstVersion;
+    private long changes;
+    private final LinkedHashMap<Bytes, Element> byName = new LinkedHashMap<>();
+
+    /** Built when it is first needed, and then kept up to date. */
+    private @Nullable NavigableMap<Bytes, Element> byOrder;
+
+    /** The same. */
+    private @Nullable NavigableMap<Bytes, Element> byDigest;
+
+    /** An absent key. */
+    public MemoryValue() {
+        this(Bytes.EMPTY);
+    }
+
+    private MemoryValue(Bytes firstVersion) {
+        this.firstVersion = firstVersion;
+    }
+
+    /**
+     * The key that holds {@linkplain #encode these bytes}. Any bytes that are no encoded collection are a string.
+     *
+     * @param expiresMillis 0 for never
+     * @param version what {@link #version} returns until it is changed
+     */
+    public static MemoryValue decode(Bytes stored, long expiresMillis, Bytes version) {
+        MemoryValue value = new MemoryValue(version);
+        value.apply(ValueFormat.read(stored));
+        value.expiresMillis = expiresMillis;
+        value.changes = 0;
+        return value;
+    }
+
+    /** What it holds, without the expiry: a string as it is, a collection as one value. Null if it is absent. */
+    public @Nullable Bytes encode() {
+        return kind == null ? null : ValueFormat.write(kind, this);
+    }
+
+    /** Whether a command or its expiry has changed it since it was made. */
+    public boolean isChanged() {
+        return changes > 0;
+    }
+
+    /** Lets it expire if it is due, runs a command, and applies what that changes. */
+    public Executed run(Command command, long nowMillis, CommandId id, int maxValueBytes) {
+        if (expiresMillis != 0 && expiresMillis <= nowMillis) {
+            clear();
+            changes++;
+        }
+        Edit edit = new Edit();
+        Reply reply = command.run(new Slot(this, edit, nowMillis, id, maxValueBytes));
+        return new Executed(reply, reply instanceof Reply.Failed ? Executed.Effect.NONE : apply(edit), 0);
+    }
+
+    public Executed.Effect apply(Edit edit) {
+        boolean existed = kind != null;
+        if (!edit.isVisible()) {
+            return Executed.Effect.NONE;
+        }
+        if (edit.clears() || (edit.kind() != null && edit.kind() != kind)) {
+            clear();
+        }
+        kind = edit.kind() == null ? kind : edit.kind();
+        string = Objects.requireNonNullElse(edit.string(), string);
+        expiresMillis = edit.expiry().orElse(expiresMillis);
+        edit.elements()
+                .forEach((name, change) -> replace(
+                        name,
+                        switch (change) {
+                            case Edit.Put put -> put.element();
+                            case Edit.Add add -> add.result();
+                            case Edit.Remove _ -> null;
+                        }));
+        if (kind != Kind.STRING && byName.isEmpty()) {
+            clear();
+        }
+        if (kind == null && !existed) {
+            return Executed.Effect.NONE;
+        }
+        changes++;
+        return kind == null ? Executed.Effect.DELETED : Executed.Effect.CHANGED;
+    }
+
+    private void clear() {
+        kind = null;
+        string = Bytes.EMPTY;
+        expiresMillis = 0;
+        byName.clear();
+        byOrder = null;
+        byDigest = null;
+    }
+
+    private void replace(Bytes name, @Nullable Element element) {
+        Element old = element == null ? byName.remove(name) : byName.put(name, element);
+        if (byOrder != null && old != null) {
+            byOrder.remove(old.order());
+        }
+        if (byOrder != null && element != null) {
+            byOrder.put(element.order(), element);
+        }
+        if (byDigest != null) {
+            byDigest.compute(Element.digestOf(name), (_, _) -> element);
+        }
+    }
+
+    private NavigableMap<Bytes, Element> indexed(Function<Element, Bytes> key) {
+        TreeMap<Bytes, Element> index = new TreeMap<>();
+        byName.sequencedValues().forEach(element -> index.put(key.apply(element), element));
+        return index;
+    }
+
+    private SequencedCollection<Element> within(Kind of, Range range) {
+        Bytes to = range.to();
+        if (of != kind || (to != null && to.compareTo(range.from()) <= 0)) {
+            return List.of();
+        }
+        if (!of.isOrdered()) {
+            return byName.sequencedValues();
+        }
+        if (byOrder == null) {
+            byOrder = indexed(Element::order);
+        }
+        return (to == null ? byOrder.tailMap(range.from(), true) : byOrder.subMap(range.from(), true, to, false))
+                .sequencedValues();
+    }
+
+    @Override
+    public @Nullable Kind kind() {
+        return kind;
+    }
+
+    @Override
+    public boolean has(Kind of) {
+        return of == kind;
+    }
+
+    @Override
+    public long expiresMillis() {
+        return expiresMillis;
+    }
+
+    @Override
+    public Bytes string() {
+        return string;
+    }
+
+    @Override
+    public long size(Kind of) {
+        return of == kind ? byName.size() : 0;
+    }
+
+    @Override
+    public @Nullable Element element(Kind of, Bytes name) {
+        return of == kind ? byName.get(name) : null;
+    }
+
+    @Override
+    public Iterator<Element> walk(Kind of, Range range, boolean isReverse, long skipped) {
+        SequencedCollection<Element> elements = within(of, range);
+        Iterator<Element> walk = (isReverse ? elements.reversed() : elements).iterator();
+        for (long left = skipped; left > 0 && walk.hasNext(); left--) {
+            walk.next();
+        }
+        return walk;
+    }
+
+    @Override
+    public long count(Kind of, Range range) {
+        return within(of, range).size();
+    }
+
+    @Override
+    public Iterator<Element> scan(Kind of, long fromHash) {
+        if (of != kind) {
+            return Collections.emptyIterator();
+        }
+        if (byDigest == null) {
+            byDigest = indexed(element -> Element.digestOf(element.name()));
+        }
+        Bytes from = Bytes.wrap(
+                ByteBuffer.allocate(Long.BYTES).putLong(fromHash << 1).array());
+        return byDigest.tailMap(from, true).values().iterator();
+    }
+
+    @Override
+    public Bytes version() {
+        if (kind == null) {
+            return Bytes.EMPTY;
+        }
+        return changes == 0 ? firstVersion : firstVersion.concat(Bytes.utf8("+" + changes));
+    }
+}

@@ -1,0 +1,112 @@
+package io.dotkv.commands;
+
+import static io.dotkv.commands.ScoreVerbs.sorted;
+import static io.dotkv.commands.Verb.Effect.READ;
+import static io.dotkv.commands.Verb.Effect.READ_WRITE;
+import static io.dotkv.commands.Verb.Effect.WRITE;
+
+import io.dotkv.commands.MemberQuery.By;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Range;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs of sorted sets that find their members by order or by chance. */
+final class RangeVerbs {
+
+    static final List<Verb> ALL = List.of(
+            range("zrange", null, false),
+            range("zrevrange", By.INDEX, true),
+            range("zrangebyscore", By.SCORE, false),
+            range("zrevrangebyscore", By.SCORE, true),
+            range("zrangebylex", By.NAME, false),
+            range("zrevrangebylex", By.NAME, true),
+            count("zcount", MemberBounds::byScore),
+            count("zlexcount", MemberBounds::byName),
+            remove("zremrangebyscore", MemberBounds::byScore),
+            remove("zremrangebylex", MemberBounds::byName),
+            new Verb("zremrangebyrank", 4, WRITE, RangeVerbs::removeByIndex),
+            new Verb("zpopmin", -2, READ_WRITE, (words, slot) -> pop(words, slot, false)),
+            new Verb("zpopmax", -2, READ_WRITE, (words, slot) -> pop(words, slot, true)),
+            new Verb("zrandmember", -2, READ, RangeVerbs::random));
+
+    private RangeVerbs() {}
+
+    private static ReplyItems listed(List<Element> members, boolean hasScores) {
+        ReplyItems items = new ReplyItems();
+        for (Element member : members) {
+            items.add(member.name());
+            if (hasScores) {
+                items.add(new Reply.Real(member.score()));
+            }
+        }
+        return items;
+    }
+
+    private static Reply replyOf(List<Element> members, boolean hasScores) {
+        return listed(members, hasScores).as(hasScores ? Reply.Shape.PAIRS : Reply.Shape.ARRAY);
+    }
+
+    private static Verb range(String name, @Nullable By by, boolean isReverse) {
+        return new Verb(name, -4, READ, (words, slot) -> {
+            MemberQuery query = MemberQuery.parse(words.listIterator(2), by, isReverse);
+            return replyOf(query.members(words.get(0), words.get(1), slot), query.hasScores());
+        });
+    }
+
+    private static Verb count(String name, BiFunction<Bytes, Bytes, MemberBounds> parser) {
+        return new Verb(name, 4, READ, (words, slot) -> {
+            MemberBounds bounds = parser.apply(words.get(0), words.get(1));
+            SlotElements sorted = sorted(slot);
+            Range range = bounds.in(sorted);
+            return Reply.of(range == null ? 0 : sorted.count(range));
+        });
+    }
+
+    private static Verb remove(String name, BiFunction<Bytes, Bytes, MemberBounds> parser) {
+        return new Verb(name, 4, WRITE, (words, slot) -> {
+            MemberBounds bounds = parser.apply(words.get(0), words.get(1));
+            SlotElements sorted = sorted(slot);
+            Range range = bounds.in(sorted);
+            if (Objects.equals(range, Range.ALL)) {
+                sorted.removeAt(new IndexRange(0, sorted.size()));
+                return Reply.of(sorted.size());
+            }
+            if (range != null) {
+                sorted.walk(range, false, 0).forEach(sorted::remove);
+            }
+            return Reply.of(slot.edit().elements().size());
+        });
+    }
+
+    private static Reply removeByIndex(List<Bytes> words, Slot slot) {
+        long start = Argument.integer(words.get(0));
+        long stop = Argument.integer(words.get(1));
+        SlotElements sorted = sorted(slot);
+        IndexRange range = IndexRange.of(start, stop, sorted.size());
+        sorted.removeAt(range);
+        return Reply.of(range.count());
+    }
+
+    private static Reply pop(List<Bytes> words, Slot slot, boolean isReverse) {
+        if (words.size() > 1) {
+            throw CommandException.syntax();
+        }
+        long count = words.isEmpty() ? 1 : Argument.count(words.getFirst());
+        SlotElements sorted = sorted(slot);
+        List<Element> popped = SlotElements.take(sorted.walk(Range.ALL, isReverse, 0), count);
+        popped.forEach(sorted::remove);
+        return listed(popped, true).as(words.isEmpty() ? Reply.Shape.ARRAY : Reply.Shape.PAIRS);
+    }
+
+    private static Reply random(List<Bytes> words, Slot slot) {
+        if (words.isEmpty()) {
+            return new Sampling(sorted(slot), slot.id()).oneName();
+        }
+        long count = Sampling.countBefore("withscores", words);
+        return replyOf(new Sampling(sorted(slot), slot.id()).pick(count), words.size() == 2);
+    }
+}

@@ -1,0 +1,172 @@
+package io.dotkv.commands;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The collection of one kind in a slot: reads and changes it within the limits of a command. One thread. */
+final class SlotElements {
+
+    private final Slot slot;
+    private final Kind kind;
+    private final boolean exists;
+    private final Allowance changes = Allowance.ofChange();
+
+    /** @throws CommandException if the key holds only other kinds */
+    SlotElements(Slot slot, Kind kind) {
+        this(slot, kind, slot.holds(kind));
+    }
+
+    /** @param exists false to begin an empty collection, whatever the key holds */
+    SlotElements(Slot slot, Kind kind, boolean exists) {
+        this.slot = slot;
+        this.kind = kind;
+        this.exists = exists;
+    }
+
+    boolean exists() {
+        return exists;
+    }
+
+    /** When the command began. */
+    long size() {
+        return exists ? slot.state().size(kind) : 0;
+    }
+
+    /** The element with a name, after the changes that this command has made so far. */
+    @Nullable
+    Element get(Bytes name) {
+        SequencedMap<Bytes, Edit.Change> changed = slot.edit().elements();
+        return switch (changed.isEmpty() ? null : changed.get(name)) {
+            case null -> exists ? slot.state().element(kind, name) : null;
+            case Edit.Put put -> put.element();
+            case Edit.Add add -> add.result();
+            case Edit.Remove _ -> null;
+        };
+    }
+
+    Iterable<Element> walk(Range range, boolean isReverse, long skipped) {
+        return exists ? () -> slot.state().walk(kind, range, isReverse, skipped) : List.of();
+    }
+
+    Iterable<Element> all() {
+        return walk(Range.ALL, false, 0);
+    }
+
+    Iterator<Element> scan(long fromHash) {
+        return exists ? slot.state().scan(kind, fromHash) : Collections.emptyIterator();
+    }
+
+    long count(Range range) {
+        if (range.equals(Range.ALL)) {
+            return size();
+        }
+        return exists ? slot.state().count(kind, range) : 0;
+    }
+
+    /** The first or last element, if there is one. */
+    @Nullable
+    Element end(boolean isLast) {
+        Iterator<Element> walk = walk(Range.ALL, isLast, 0).iterator();
+        return walk.hasNext() ? walk.next() : null;
+    }
+
+    /** The first elements of a walk, for a reply. */
+    static List<Element> take(Iterable<Element> walk, long most) {
+        Allowance allowance = Allowance.ofReply();
+        List<Element> taken = new ArrayList<>();
+        for (Iterator<Element> rest = walk.iterator(); taken.size() < most && rest.hasNext(); ) {
+            Element element = rest.next();
+            allowance.take(element.name().length() + (long) element.value().length());
+            taken.add(element);
+        }
+        return taken;
+    }
+
+    /** The elements at some indexes, which count from the end if it is reverse. It walks from the nearer end. */
+    List<Element> slice(IndexRange range, boolean isReverse) {
+        if (range.count() == 0) {
+            return List.of();
+        }
+        Allowance.ofReply().expect(range.count());
+        long beyond = range.first() == 0 ? 0 : range.mirrored(size()).first();
+        return range.first() <= beyond
+                ? take(walk(Range.ALL, isReverse, range.first()), range.count())
+                : take(walk(Range.ALL, !isReverse, beyond), range.count()).reversed();
+    }
+
+    void put(Element element) {
+        slot.edit().put(kind, checked(element));
+    }
+
+    /** Writes an element as it is, so that it survives a concurrent removal. */
+    void keep(Element element) {
+        slot.edit().keep(kind, checked(element));
+    }
+
+    void add(Element result, BigDecimal amount) {
+        slot.edit().add(kind, checked(result), amount);
+    }
+
+    private Element checked(Element element) {
+        int mostBytes = kind == Kind.SORTED_SET ? Element.MAX_SORTED_NAME_BYTES : Element.MAX_NAME_BYTES;
+        if (element.name().length() > mostBytes) {
+            throw new CommandException("ERR member or field exceeds maximum allowed size (" + mostBytes + " bytes)");
+        }
+        slot.checkLength(element.value().length());
+        changes.take(element.sizeBytes());
+        return element;
+    }
+
+    void remove(Element element) {
+        changes.take(element.name().length());
+        slot.edit().remove(kind, element.name());
+    }
+
+    /** Removes those of the named elements that are there, and says how many they were. */
+    Reply removeNamed(List<Bytes> names) {
+        long removed = 0;
+        for (Bytes name : names) {
+            Element element = get(name);
+            if (element != null) {
+                remove(element);
+                removed++;
+            }
+        }
+        return Reply.of(removed);
+    }
+
+    /** Removes the elements at some indexes. To remove all costs the same for any size. */
+    void removeAt(IndexRange range) {
+        if (range.count() == 0) {
+            return;
+        }
+        long size = size();
+        if (range.count() == size && isOnlyKind()) {
+            slot.edit().clear();
+            return;
+        }
+        changes.expect(range.count());
+        long beyond = range.mirrored(size).first();
+        Iterator<Element> walk = walk(Range.ALL, beyond < range.first(), Math.min(beyond, range.first()))
+                .iterator();
+        for (long left = range.count(); left > 0 && walk.hasNext(); left--) {
+            remove(walk.next());
+        }
+    }
+
+    private boolean isOnlyKind() {
+        return Stream.of(Kind.values())
+                .noneMatch(other -> other != kind && slot.state().has(other));
+    }
+}

@@ -1,0 +1,64 @@
+package io.dotkv.commands;
+
+import io.dotkv.kernel.Bytes;
+import java.util.Iterator;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of {@code SET} and {@code GETEX}, in lower case. An option may be repeated, but it excludes the others of
+ * its sort.
+ *
+ * @param condition {@code nx}, {@code xx}, {@code ifeq} or empty
+ * @param compared the word after {@code ifeq}
+ * @param expiry {@code keepttl}, {@code persist}, the name of an {@link ExpiryUnit}, or empty
+ * @param amount the word after a unit
+ */
+record StringOptions(
+        String condition,
+        Bytes compared,
+        boolean returnsOld,
+        String expiry,
+        @Nullable Bytes amount) {
+
+    static StringOptions parse(Iterator<Bytes> words, boolean isSet) {
+        String condition = "";
+        Bytes compared = Bytes.EMPTY;
+        boolean returnsOld = false;
+        String expiry = "";
+        Bytes amount = null;
+        while (words.hasNext()) {
+            String option = Argument.option(words.next());
+            switch (option) {
+                case "nx", "xx" -> condition = chosen(condition, option, isSet);
+                case "ifeq" -> {
+                    condition = chosen(condition, option, isSet && condition.isEmpty());
+                    compared = Argument.next(words);
+                }
+                case "get" -> returnsOld = !chosen("", option, isSet).isEmpty();
+                case "keepttl" -> expiry = chosen(expiry, option, isSet);
+                case "persist" -> expiry = chosen(expiry, option, !isSet);
+                case "ex", "px", "exat", "pxat" -> {
+                    expiry = chosen(expiry, option, true);
+                    amount = Argument.next(words);
+                }
+                default -> throw CommandException.syntax();
+            }
+        }
+        return new StringOptions(condition, compared, returnsOld, expiry, amount);
+    }
+
+    private static String chosen(String before, String option, boolean isAllowed) {
+        if (!isAllowed || !(before.isEmpty() || before.equals(option))) {
+            throw CommandException.syntax();
+        }
+        return option;
+    }
+
+    /** The time that the options name, or 0. */
+    long expiresMillis(long nowMillis, String verb) {
+        return amount == null
+                ? 0
+                : ExpiryUnit.valueOf(expiry.toUpperCase(Locale.ROOT)).millisOfPositive(amount, nowMillis, verb);
+    }
+}

@@ -1,0 +1,121 @@
+package io.dotkv.commands;
+
+import static io.dotkv.commands.Verb.Effect.READ;
+import static io.dotkv.commands.Verb.Effect.READ_WRITE;
+import static io.dotkv.commands.Verb.Effect.WRITE;
+
+import io.dotkv.kernel.Bytes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+
+/** The verbs for bytes and bits of a string. A change writes the whole string. */
+final class SubstringVerbs {
+
+    static final List<Verb> ALL = List.of(
+            new Verb("strlen", 2, READ, (_, slot) -> Reply.of(bytesOf(slot).length)),
+            new Verb("append", 3, WRITE, (words, slot) -> write(slot, bytesOf(slot).length, words.getFirst())),
+            new Verb("getrange", 4, READ, SubstringVerbs::getRange),
+            new Verb("substr", 4, READ, SubstringVerbs::getRange),
+            new Verb("setrange", 4, WRITE, SubstringVerbs::setRange),
+            new Verb("getbit", 3, READ, SubstringVerbs::getBit),
+            new Verb("setbit", 4, READ_WRITE, SubstringVerbs::setBit),
+            new Verb("bitcount", -2, READ, SubstringVerbs::countBits));
+
+    private static final String BAD_OFFSET = "ERR bit offset is not an integer or out of range";
+    private static final String BAD_BIT = "ERR bit is not an integer or out of range";
+
+    private SubstringVerbs() {}
+
+    private static byte[] bytesOf(Slot slot) {
+        return Objects.requireNonNullElse(slot.string(), Bytes.EMPTY).array();
+    }
+
+    /** Unlike in a list, an end before the start of the string means its first byte. */
+    private static IndexRange within(long start, long stop, long length) {
+        return start < 0 && stop < 0 && start > stop
+                ? new IndexRange(0, 0)
+                : IndexRange.of(start, stop < 0 ? Math.max(0, stop + length) : stop, length);
+    }
+
+    private static Reply getRange(List<Bytes> words, Slot slot) {
+        long start = Argument.integer(words.get(0));
+        long stop = Argument.integer(words.get(1));
+        byte[] bytes = bytesOf(slot);
+        IndexRange range = within(start, stop, bytes.length);
+        return Reply.of(
+                Bytes.wrap(Arrays.copyOfRange(bytes, (int) range.first(), (int) (range.first() + range.count()))));
+    }
+
+    private static Reply setRange(List<Bytes> words, Slot slot) {
+        long offset = Argument.integer(words.get(0));
+        CommandException.unless(offset >= 0, "ERR offset is out of range");
+        return words.get(1).isEmpty() ? Reply.of(bytesOf(slot).length) : write(slot, offset, words.get(1));
+    }
+
+    /** Replies with the new length. */
+    private static Reply write(Slot slot, long offset, Bytes part) {
+        byte[] old = bytesOf(slot);
+        slot.checkLength(offset);
+        slot.checkLength(offset + part.length());
+        byte[] changed = Arrays.copyOf(old, Math.max(old.length, (int) offset + part.length()));
+        System.arraycopy(part.array(), 0, changed, (int) offset, part.length());
+        slot.putString(Bytes.wrap(changed));
+        return Reply.of(changed.length);
+    }
+
+    private static long bitOffset(Bytes word) {
+        long offset = Argument.integer(word, 0, BAD_OFFSET);
+        CommandException.unless(offset < 1L << Integer.SIZE, BAD_OFFSET);
+        return offset;
+    }
+
+    private static int maskOf(long offset) {
+        return 0x80 >>> (offset % Byte.SIZE);
+    }
+
+    private static int byteAt(byte[] bytes, long offset) {
+        return offset / Byte.SIZE < bytes.length ? bytes[(int) (offset / Byte.SIZE)] : 0;
+    }
+
+    private static Reply getBit(List<Bytes> words, Slot slot) {
+        long offset = bitOffset(words.getFirst());
+        return Reply.of((byteAt(bytesOf(slot), offset) & maskOf(offset)) != 0);
+    }
+
+    private static Reply setBit(List<Bytes> words, Slot slot) {
+        long offset = bitOffset(words.get(0));
+        long bit = Argument.integer(words.get(1), 0, BAD_BIT);
+        CommandException.unless(bit <= 1, BAD_BIT);
+        byte[] bytes = bytesOf(slot);
+        int old = byteAt(bytes, offset);
+        int changed = bit == 1 ? old | maskOf(offset) : old & ~maskOf(offset);
+        if (changed != old || offset / Byte.SIZE >= bytes.length) {
+            write(slot, offset / Byte.SIZE, Bytes.wrap(new byte[] {(byte) changed}));
+        }
+        return Reply.of((old & maskOf(offset)) != 0);
+    }
+
+    private static Reply countBits(List<Bytes> words, Slot slot) {
+        if (words.size() > 3) {
+            throw CommandException.syntax();
+        }
+        long start = words.isEmpty() ? 0 : Argument.integer(words.get(0));
+        int unitBits = switch (words.size() == 3 ? Argument.option(words.get(2)) : "byte") {
+            case "byte" -> Byte.SIZE;
+            case "bit" -> 1;
+            default -> throw CommandException.syntax();
+        };
+        long stop = words.size() < 2 ? Long.MAX_VALUE : Argument.integer(words.get(1));
+        byte[] bytes = bytesOf(slot);
+        IndexRange range = within(start, stop, (long) bytes.length * Byte.SIZE / unitBits);
+        long from = range.first() * unitBits;
+        long to = from + range.count() * unitBits;
+        long count = 0;
+        for (long at = from - from % Byte.SIZE; at < to; at += Byte.SIZE) {
+            int mask = (0xff >>> Math.max(0, from - at)) & (0xff << Math.max(0, at + Byte.SIZE - to));
+            count += Integer.bitCount(byteAt(bytes, at) & mask);
+        }
+        return Reply.of(count);
+    }
+}
