@@ -21,7 +21,19 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>wire</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>storage-service</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>cluster-service</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
@@ -34,6 +46,10 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>security</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -9,6 +9,7 @@ import static io.dotkv.security.AccessLevel.USER;
 import static io.dotkv.security.AccessLevel.WRITE;
 
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.bus.v1.BusServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
@@ -51,6 +52,7 @@ final class AccessTable {
         storage();
         gossip();
         cluster();
+        fromNode(BusServiceGrpc.getListenMethod(), request -> request.getSender());
         administration();
     }
 

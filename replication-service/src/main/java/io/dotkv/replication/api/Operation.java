@@ -23,6 +23,7 @@ public sealed interface Operation<R>
                 Operation.Scan,
                 Operation.Explain,
                 Operation.Session,
+                Operation.Authorize,
                 Operation.Invalid,
                 RunCommands,
                 BatchOperation,
@@ -265,6 +266,12 @@ public sealed interface Operation<R>
             return true;
         }
     }
+
+    /**
+     * Stands for something that a protocol does by itself, such as publishing a message. It is denied, limited and
+     * audited like any operation, and does nothing. Its value is always true.
+     */
+    record Authorize(List<Access> access) implements Operation<Boolean> {}
 
     /**
      * A request that breaks the rules of its protocol. It is denied, limited, audited and counted like any other, and

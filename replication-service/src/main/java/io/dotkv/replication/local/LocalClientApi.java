@@ -76,6 +76,7 @@ public final class LocalClientApi implements ClientApi {
             case BackupOperation<?> backup -> backups.begin(backup);
             case AdminOperation<?> admin -> administer(admin);
             case Operation.Session _ -> new CompletableFuture<>();
+            case Operation.Authorize _ -> Result.done(true);
             case Operation.Invalid<?> invalid -> Result.refused(invalid.failure());
             case BatchOperation<?> _ -> throw new IllegalArgumentException("no wrapper has taken the batch apart");
         };

@@ -10,6 +10,7 @@ import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.store.ExpiryNotices;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -34,6 +35,7 @@ public final class ExpirySweep {
     private final RowWriter rows;
     private final HistoryWriter history;
     private final ExpiryIndex index;
+    private final ExpiryNotices notices;
     private final Runnable reclaim;
     private final BlockingQueue<Key> dueGroups = new LinkedBlockingQueue<>(MOST_GROUPS);
     private long removed;
@@ -47,6 +49,7 @@ public final class ExpirySweep {
         this.rows = rows;
         this.history = history;
         this.index = new ExpiryIndex(keys, engine);
+        this.notices = new ExpiryNotices(rows::row, engine, keys);
         this.reclaim = () -> engine.reclaim(keys.start(), keys.end());
     }
 
@@ -56,6 +59,10 @@ public final class ExpirySweep {
 
     public ExpiryIndex index() {
         return index;
+    }
+
+    public ExpiryNotices notices() {
+        return notices;
     }
 
     /** From how many rows of clients it has removed values. Any thread. */

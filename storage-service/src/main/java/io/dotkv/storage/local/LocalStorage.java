@@ -6,6 +6,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -338,6 +339,11 @@ public final class LocalStorage implements Storage {
     /** Sets who is told the number of tasks of each group commit, on the thread of its shard. */
     public void onCommit(IntConsumer listener) {
         shards.forEach(shard -> shard.onCommit(listener));
+    }
+
+    /** Sets who is told of keys that expire. */
+    public void onExpiry(ExpiryListener listener) {
+        shards.forEach(shard -> shard.onExpiry(listener));
     }
 
     private int queued() {

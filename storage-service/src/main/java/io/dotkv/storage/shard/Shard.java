@@ -6,6 +6,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
@@ -92,6 +93,10 @@ public final class Shard {
     /** Sets who is told of the damaged rows that upkeep meets, on the thread of the shard. */
     public void onDamage(Consumer<Key> listener) {
         upkeep.onDamage(listener);
+    }
+
+    public void onExpiry(ExpiryListener listener) {
+        upkeep.onExpiry(listener);
     }
 
     /** Replaces the replicas that get upkeep. */

@@ -2,6 +2,7 @@ package io.dotkv.storage.shard;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.replica.Replica;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +24,7 @@ final class ShardMaintenance {
     private final Clock clock;
     private volatile List<Replica> replicas = List.of();
     private volatile Consumer<Key> onDamage = _ -> {};
+    private volatile ExpiryListener onExpiry = ExpiryListener.NONE;
     private long dueNanos;
     private int from;
 
@@ -33,6 +35,10 @@ final class ShardMaintenance {
 
     void onDamage(Consumer<Key> listener) {
         onDamage = listener;
+    }
+
+    void onExpiry(ExpiryListener listener) {
+        onExpiry = listener;
     }
 
     void own(Collection<Replica> owned) {
@@ -79,6 +85,7 @@ final class ShardMaintenance {
             replica.maintenance().forgetOldWrites(clock.monotonicNanos());
             replica.maintainGroups(clock);
         }
+        boolean hasMoreNotices = tellExpired(owned);
         int unexpired = EXPIRY_ROWS;
         for (int turn = 0; turn < owned.size() && unexpired > 0; turn++) {
             Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
@@ -86,6 +93,23 @@ final class ShardMaintenance {
                 unexpired -= replica.maintenance().expire(clock.wallMillis(), unexpired, onDamage);
             }
         }
-        return new Portion(owned, left <= 0 || unexpired <= 0);
+        return new Portion(owned, left <= 0 || unexpired <= 0 || hasMoreNotices);
+    }
+
+    /** Returns whether there may be more to tell. */
+    private boolean tellExpired(List<Replica> owned) {
+        ExpiryListener listener = onExpiry;
+        long wallMillis = clock.wallMillis();
+        int left = EXPIRY_ROWS;
+        for (int turn = 0; turn < owned.size(); turn++) {
+            Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
+            replica.proposer().onExpiry(listener);
+            if (replica.isAbandoned() || !listener.wants(replica.partition())) {
+                replica.expiry().notices().skip(wallMillis);
+            } else if (left > 0) {
+                left -= replica.expiry().notices().tell(wallMillis, left, listener);
+            }
+        }
+        return left <= 0;
     }
 }

@@ -4,16 +4,19 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.strict.BallotPromise;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.GroupWaits;
+import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
@@ -57,6 +60,7 @@ public final class GroupProposer {
 
     private long ballotMillis;
     private ArchivedReceipts pages;
+    private ExpiryListener onExpiry = ExpiryListener.NONE;
 
     private volatile @Nullable LastProposal last;
 
@@ -66,6 +70,11 @@ public final class GroupProposer {
     public GroupProposer(RowWriter rows) {
         this.rows = rows;
         this.pages = new ArchivedReceipts(rows);
+    }
+
+    /** Sets who is told of the keys that its proposals leave out because they have expired. */
+    public void onExpiry(ExpiryListener listener) {
+        onExpiry = listener;
     }
 
     /** What the replica has promised as an acceptor. Any thread. */
@@ -147,7 +156,18 @@ public final class GroupProposer {
         Delta delta = MultiValueRegister.replaceSeen(
                 call.key(), next.dot(), HybridTime.ofMillis(wallMillis), next.encode(), known.getFirst());
         rows.join(delta, stored);
+        if (newest.isPresent()) {
+            tellExpired(call.key(), newest.get().group(), before);
+        }
         return new PaxosReply.Proposed(ballot, new Row(delta.leaves(), delta.context()), 0);
+    }
+
+    private void tellExpired(Key row, Group then, Group now) {
+        if (now.entries().size() < then.entries().size() && row.bytes().startsWith(KeySpace.KEYS.prefix())) {
+            then.entries().keySet().stream()
+                    .filter(key -> !now.entries().containsKey(key))
+                    .forEach(key -> onExpiry.expired(key, true));
+        }
     }
 
     /** Whether it has had its ballot for long, and still lacks what a majority had. */

@@ -1,0 +1,11 @@
+package io.dotkv.redis.bus;
+
+import io.dotkv.kernel.Bytes;
+
+/** Receives messages, on the thread of their publisher or of their stream. It must not block. */
+@FunctionalInterface
+public interface BusListener {
+
+    /** @param name what it was published to, which differs from what was subscribed only for a pattern */
+    void received(Bytes name, Bytes payload);
+}

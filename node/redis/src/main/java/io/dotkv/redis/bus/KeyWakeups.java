@@ -1,0 +1,30 @@
+package io.dotkv.redis.bus;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Subscription;
+import io.dotkv.proto.bus.v1.Space;
+import java.util.concurrent.CompletionStage;
+
+/** Tells other nodes that a key which their clients wait for has got elements. A wake-up may be lost. Any thread. */
+public record KeyWakeups(Bus bus) {
+
+    /** @param woken is called on any thread, and must not block. Never, if the bus has no room */
+    public Subscription watch(int database, Key key, Runnable woken) {
+        Subscription listening = bus.subscribe(topicOf(database, key), (_, _) -> woken.run());
+        return listening != null ? listening : () -> {};
+    }
+
+    /** Ends when the other nodes know of the watches so far. What they add afterwards causes a wake-up. */
+    public CompletionStage<Void> settled() {
+        return bus.settled();
+    }
+
+    /** Costs a lookup for each node that has ever listened. */
+    public void wake(int database, Key key) {
+        bus.signal(topicOf(database, key));
+    }
+
+    private static Topic topicOf(int database, Key key) {
+        return new Topic(database == 0 ? Space.ORDINARY_KEY : Space.STRICT_KEY, key.bytes());
+    }
+}
