@@ -153,7 +153,7 @@ compat: jdk proto-lint $(RELEASE_JAR) ## build the last release from git, upgrad
 	$(MAKE) test TESTS='RollingUpgradeTest,Released*Test' ARGS='-Ddotkv.release=$(CURDIR)/$(RELEASE_TREE)/bin/dotkv'
 
 .PHONY: demo
-demo: jdk $(DISTRIBUTION) ## start three nodes on localhost:3001-3003 and print examples (DATA=folder keeps their data)
+demo: jdk $(DISTRIBUTION) ## start three nodes on localhost:3001-3003 (Redis: 6381-6383) and print examples (DATA=folder keeps their data)
 	@JAVA_HOME="$(JDK)" exec bin/dotkv demo $(if $(DATA),--data "$(DATA)")
 
 .PHONY: bench

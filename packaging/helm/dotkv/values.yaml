@@ -81,6 +81,10 @@ clusterDomain: cluster.local
 podDisruptionBudget:
   enabled: true
 
+redis:
+  # Serves the Redis protocol on port 6379, with the TLS and the users of the gRPC port.
+  enabled: false
+
 metrics:
   # Serves /metrics on port 9401, without authentication.
   enabled: true

@@ -21,3 +21,6 @@ spec:
   selector: {{- include "dotkv.selector" . | nindent 4 }}
   ports:
     - {name: grpc, port: 3001, targetPort: grpc, appProtocol: tcp}
+    {{- if (.Values.redis).enabled }}
+    - {name: redis, port: 6379, targetPort: redis, appProtocol: tcp}
+    {{- end }}

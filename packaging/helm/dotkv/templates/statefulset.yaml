@@ -84,6 +84,9 @@ spec:
             {{- if .Values.metrics.enabled }}
             - --metrics=*:9401
             {{- end }}
+            {{- if (.Values.redis).enabled }}
+            - --redis=*:6379
+            {{- end }}
             {{- with .Values.zones.nodeLabel }}
             - --kubernetes-zone-label={{ . }}
             - --kubernetes-node=$(NODE_NAME)
@@ -115,6 +118,9 @@ spec:
             {{- end }}
           ports:
             - {name: grpc, containerPort: 3001}
+            {{- if (.Values.redis).enabled }}
+            - {name: redis, containerPort: 6379}
+            {{- end }}
             {{- if .Values.metrics.enabled }}
             - {name: metrics, containerPort: 9401}
             {{- end }}

@@ -24,6 +24,7 @@ public final class TestNode {
     private final TestCluster cluster;
     private final String name;
     private final TcpRelay forClients;
+    private @Nullable TcpRelay forRedis;
     private final Map<TestNode, TcpRelay> toPeers = new LinkedHashMap<>();
     private volatile @Nullable EmbeddedNode running;
     private volatile int port;
@@ -43,6 +44,25 @@ public final class TestNode {
     /** Where clients reach it, also after a restart. {@code db.at(node.endpoint())} calls this node only. */
     public Endpoint endpoint() {
         return new Endpoint(TcpRelay.HOST, forClients.port());
+    }
+
+    /**
+     * Where Redis clients reach it, also after a restart.
+     *
+     * @throws IllegalStateException unless the cluster has the option {@code --redis=127.0.0.1:0}
+     */
+    public Endpoint redisEndpoint() {
+        synchronized (cluster) {
+            if (forRedis == null) {
+                throw new IllegalStateException("the cluster has no Redis ports: give it --redis=127.0.0.1:0");
+            }
+            return new Endpoint(TcpRelay.HOST, forRedis.port());
+        }
+    }
+
+    private int redisPort() {
+        EmbeddedNode node = running;
+        return node == null ? 0 : node.redisPort();
     }
 
     public boolean isRunning() {
@@ -121,6 +141,9 @@ public final class TestNode {
             EmbeddedNode node = EmbeddedNode.start(options, this::route);
             running = node;
             port = node.port();
+            if (forRedis == null && node.redisPort() != 0) {
+                forRedis = new TcpRelay(this::redisPort);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("node " + name + " cannot start: " + e.getMessage(), e);
         }
@@ -155,6 +178,9 @@ public final class TestNode {
 
     void closeRelays() {
         forClients.close();
+        if (forRedis != null) {
+            forRedis.close();
+        }
         toPeers.values().forEach(TcpRelay::close);
     }
 

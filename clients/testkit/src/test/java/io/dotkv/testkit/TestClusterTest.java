@@ -8,8 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
 import io.dotkv.kernel.testkit.Until;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -42,16 +46,24 @@ class TestClusterTest {
     }
 
     @Test
-    void aNodeKeepsItsDataAndItsAddressThroughARestartAndLeavesNothingBehind() {
+    void aNodeKeepsItsDataAndItsAddressThroughARestartAndLeavesNothingBehind() throws IOException {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        TestCluster cluster = TestCluster.start();
+        TestCluster cluster =
+                TestCluster.builder().options("--redis=127.0.0.1:0").start();
         try (cluster) {
+            Endpoint redis = cluster.node(1).redisEndpoint();
             cluster.client().keys().put("key", "value");
             cluster.client().close();
 
             cluster.node(1).restart();
 
             assertThat(cluster.client().keys().get("key").values()).containsExactly("value");
+            try (Socket socket = new Socket(redis.host(), redis.port())) {
+                socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(socket.getInputStream().readNBytes(5))
+                        .asString(StandardCharsets.US_ASCII)
+                        .isEqualTo("+PONG");
+            }
         }
         assertThat(cluster.folder()).doesNotExist();
         assertThatIllegalStateException().isThrownBy(cluster.node(1)::start);

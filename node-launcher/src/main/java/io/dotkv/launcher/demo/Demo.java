@@ -95,6 +95,11 @@ final class Demo {
         String dotkv = program.typed() + (new ContextStore(console).selected().isPresent() ? " --context none" : "");
         section("Try it, in another terminal:", Examples.dotkv(dotkv, endpoints));
         section("With grpcurl:", Examples.grpcurl(endpoints));
+        List<Integer> redis =
+                nodes.stream().flatMap(node -> node.redisPort().stream()).toList();
+        if (!redis.isEmpty()) {
+            section("With a Redis client:", Examples.redis(redis));
+        }
         DemoNode victim = nodes.get(nodes.size() / 2);
         Child child = snapshot().get(victim);
         if (child != null && nodes.size() > 1) {

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,6 +40,8 @@ import picocli.CommandLine.Option;
 public final class DemoCommand extends ConsoleCommand {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int MOST_NODES = 9;
+    private static final int USUAL_PORT = 3001;
+    private static final int USUAL_REDIS_PORT = 6381;
 
     @Option(
             names = "--data",
@@ -59,7 +63,7 @@ public final class DemoCommand extends ConsoleCommand {
             paramLabel = "PORT",
             defaultValue = "3001",
             description = "Port of the first node; the others use the next ports. Default: ${DEFAULT-VALUE}.")
-    private int port = 3001;
+    private int port = USUAL_PORT;
 
     @Option(
             names = "--metrics-port",
@@ -67,33 +71,66 @@ public final class DemoCommand extends ConsoleCommand {
             description = "Port for the metrics of the first node; the others use the next ports. Default: off.")
     private int metricsPort;
 
+    @Option(
+            names = "--redis-port",
+            paramLabel = "PORT",
+            description = "Redis port of the first node; the others use the next ports, and 0 opens none. Default: "
+                    + "6381 if the ports are free and --port is 3001, else none.")
+    private @Nullable Integer redisPort;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         refuse(
                 nodes < 1 || nodes > MOST_NODES || port < 1 || port + nodes > 65_536,
                 "--nodes is 1 to 9, and the ports from --port on must exist");
         refuse(metricsPort < 0 || metricsPort + nodes > 65_536, "the ports from --metrics-port on must exist");
+        refuse(
+                redisPort != null && (redisPort < 0 || redisPort > 65_536 - nodes),
+                "the ports from --redis-port on must exist");
         Optional<Program> program = Program.running();
         if (program.isEmpty()) {
             console.say("the demo starts more dotkv processes, and their start script was not found.");
             return ExitCode.INTERNAL;
         }
-        for (int each = port; each < port + nodes; each++) {
-            if (isTaken(each)) {
-                console.say("port " + each + " of " + LOOPBACK
-                        + " is in use, perhaps by another demo; stop it, or choose other ports with --port.");
-                return ExitCode.UNAVAILABLE;
-            }
+        if (!areFree(port, "--port") || (redisPort != null && redisPort != 0 && !areFree(redisPort, "--redis-port"))) {
+            return ExitCode.UNAVAILABLE;
         }
         return run(program.get(), data == null ? Files.createTempDirectory("dotkv-demo-") : data.toAbsolutePath());
     }
 
+    private boolean areFree(int first, String option) {
+        OptionalInt taken = firstTaken(first);
+        taken.ifPresent(each -> console.say("port " + each + " of " + LOOPBACK
+                + " is in use, perhaps by another demo; stop it, or choose other ports with " + option + "."));
+        return taken.isEmpty();
+    }
+
+    private OptionalInt firstTaken(int first) {
+        return IntStream.range(first, first + nodes)
+                .filter(DemoCommand::isTaken)
+                .findFirst();
+    }
+
+    /** 0 for none. A demo on other ports is a second one, and leaves the usual Redis ports to the first. */
+    private int firstRedisPort() {
+        if (redisPort != null || port != USUAL_PORT) {
+            return redisPort == null ? 0 : redisPort;
+        }
+        OptionalInt taken = firstTaken(USUAL_REDIS_PORT);
+        taken.ifPresent(each -> console.say(
+                "port " + each + " is in use, so the nodes have no Redis ports; choose others with --redis-port."));
+        return taken.isEmpty() ? USUAL_REDIS_PORT : 0;
+    }
+
+    private DemoNode with(DemoNode node, String option, int first) {
+        return first == 0 ? node : node.with(option, first + node.listen().port() - port);
+    }
+
     private int run(Program program, Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
+        int firstRedis = firstRedisPort();
         List<DemoNode> plan = plan(nodes, port, folder).stream()
-                .map(node -> metricsPort == 0
-                        ? node
-                        : node.withMetrics(metricsPort + node.listen().port() - port))
+                .map(node -> with(with(node, "--metrics", metricsPort), "--redis", firstRedis))
                 .toList();
         Demo demo = new Demo(console, program, plan, folder);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));

@@ -3,6 +3,9 @@ package io.dotkv.launcher.demo;
 import io.dotkv.client.call.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -11,16 +14,22 @@ import java.util.stream.Stream;
  * @param name n1, n2, …
  * @param listen where it listens
  * @param data where it stores
- * @param options further options of the node
+ * @param ports further ports on its host, by their options
  */
-record DemoNode(String name, Endpoint listen, Path data, List<String> options) {
+record DemoNode(String name, Endpoint listen, Path data, Map<String, Integer> ports) {
     DemoNode(String name, Endpoint listen, Path data) {
-        this(name, listen, data, List.of());
+        this(name, listen, data, Map.of());
     }
 
-    /** The same node with metrics on a port of its host. */
-    DemoNode withMetrics(int port) {
-        return new DemoNode(name, listen, data, List.of("--metrics", listen.host() + ":" + port));
+    /** The same node with one more port, such as that of {@code --metrics}. */
+    DemoNode with(String option, int port) {
+        Map<String, Integer> more = new TreeMap<>(ports);
+        more.put(option, port);
+        return new DemoNode(name, listen, data, more);
+    }
+
+    Optional<Integer> redisPort() {
+        return Optional.ofNullable(ports.get("--redis"));
     }
 
     /** The arguments of the program that start it among these nodes, to stop when the given process goes. */
@@ -41,7 +50,9 @@ record DemoNode(String name, Endpoint listen, Path data, List<String> options) {
                 Integer.toString(all.size()),
                 "--parent-pid",
                 Long.toString(parentPid));
-        return Stream.concat(usual, options.stream()).toList();
+        Stream<String> further = ports.entrySet().stream()
+                .flatMap(port -> Stream.of(port.getKey(), listen.host() + ":" + port.getValue()));
+        return Stream.concat(usual, further).toList();
     }
 
     /** Where people reach it. */

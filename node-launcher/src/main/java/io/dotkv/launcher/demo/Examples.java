@@ -32,6 +32,11 @@ final class Examples {
                 "grpcurl -plaintext " + nodes.getFirst() + " list");
     }
 
+    static List<String> redis(List<Integer> ports) {
+        return List.of(
+                "redis-cli -p " + ports.getFirst() + " incr visits", "redis-cli -p " + ports.getLast() + " get visits");
+    }
+
     /** How to take a node away and see that the rest goes on. */
     static List<String> kill(String program, List<Endpoint> nodes, String victim, long pid) {
         List<String> lines = new ArrayList<>();

@@ -28,13 +28,14 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 class ComposeFileTest {
     private static final Path FILE = Path.of("..", "docker-compose.yaml");
     private static final List<DemoNode> DEMO = IntStream.rangeClosed(1, 3)
-            .mapToObj(number ->
-                    new DemoNode("n" + number, new Endpoint("127.0.0.1", 3000 + number), Path.of("data", "n" + number)))
+            .mapToObj(number -> new DemoNode(
+                            "n" + number, new Endpoint("127.0.0.1", 3000 + number), Path.of("data", "n" + number))
+                    .with("--redis", 6380 + number))
             .toList();
 
     /** These follow from where the node runs; each has an assertion of its own. */
     private static final List<String> OF_THE_PLACE =
-            List.of("LISTEN", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
+            List.of("LISTEN", "REDIS", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
 
     @Test
     void thereIsAContainerForEachNodeOfTheDemo() throws IOException {
@@ -55,7 +56,10 @@ class ComposeFileTest {
     @Test
     void everyNodeIsReachedOnTheSamePortOfThisMachineAsInTheDemo() throws IOException {
         for (DemoNode node : DEMO) {
-            assertThat(service(node).get("ports")).hasToString("[\"" + node.listen() + ":" + portInside(node) + "\"]");
+            String redis = settingsInTheDemo(node).get("REDIS")
+                    + environment(node).getOrDefault("REDIS", "").replace("0.0.0.0", "");
+            assertThat(service(node).get("ports"))
+                    .hasToString("[\"" + node.listen() + ":" + portInside(node) + "\",\"" + redis + "\"]");
         }
     }
 

@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.transfer.BadLine;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.redis.resp.BadFrameException;
 import io.dotkv.replication.grpc.codec.FailureException;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.tls.DeniedException;
@@ -33,7 +34,8 @@ enum FuzzTarget {
     CREDENTIALS(CredentialInputs::decode, DeniedException.class, IOException.class),
     BACKUP(BackupInputs::decode, IOException.class),
     LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
-    ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class);
+    ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class),
+    REDIS_REQUESTS(RedisInputs::decode, BadFrameException.class);
 
     static final int MAX_INPUT_BYTES = 4096;
 

@@ -61,6 +61,8 @@ class NodeCheckTest {
         assertRefused("needs --seeds", "--expect=3");
         assertRefused("do not fit", "--memory-mib=512", "--block-cache-mib=512");
         assertRefused("the same port", "--listen=127.0.0.1:1", "--metrics=*:1");
+        assertRefused("the same port", "--metrics=127.0.0.1:1", "--redis=127.0.0.1:1");
+        assertRefused("--redis *:1 can be reached from other machines", "--redis=*:1");
     }
 
     @Test

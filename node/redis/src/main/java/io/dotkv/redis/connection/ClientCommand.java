@@ -1,9 +1,9 @@
 package io.dotkv.redis.connection;
 
 import static io.dotkv.redis.connection.Subcommands.integer;
-import static io.dotkv.redis.connection.Subcommands.lower;
 import static io.dotkv.redis.connection.Subcommands.text;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -69,8 +69,8 @@ record ClientCommand(RedisPort port) {
     }
 
     private static Reply setInfo(ClientConnection client, List<Bytes> words) {
-        String option = Subcommands.quoted(words.getFirst());
-        switch (lower(words.getFirst())) {
+        String option = Argument.shown(words.getFirst());
+        switch (Argument.option(words.getFirst())) {
             case "lib-name" -> client.profile().setLibrary(label(option, words.get(1)));
             case "lib-ver" -> client.profile().setLibraryVersion(label(option, words.get(1)));
             default -> throw new CommandException("ERR Unrecognized option '" + option + "'");
@@ -81,11 +81,11 @@ record ClientCommand(RedisPort port) {
     private static Reply reply(ClientConnection client, List<Bytes> words) {
         ClientProfile profile = client.profile();
         profile.dropReplies(
-                switch (lower(words.getFirst())) {
+                switch (Argument.option(words.getFirst())) {
                     case "on" -> 0;
                     case "off" -> Long.MAX_VALUE;
                     case "skip" -> Math.max(profile.unwantedReplies(), 2);
-                    default -> throw Subcommands.syntaxError();
+                    default -> throw CommandException.syntax();
                 });
         return Reply.OK;
     }
@@ -118,9 +118,9 @@ record ClientCommand(RedisPort port) {
     }
 
     private CompletionStage<Reply> unblock(ClientConnection caller, List<Bytes> words) {
-        long id = integer(words.getFirst(), "ERR value is not an integer or out of range");
+        long id = Argument.integer(words.getFirst());
         @Nullable
-        Reply answer = switch (words.size() == 1 ? "timeout" : lower(words.get(1))) {
+        Reply answer = switch (words.size() == 1 ? "timeout" : Argument.option(words.get(1))) {
             case "timeout" -> null;
             case "error" -> new Reply.Failed("UNBLOCKED client unblocked via CLIENT UNBLOCK");
             default -> throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
@@ -151,9 +151,9 @@ record ClientCommand(RedisPort port) {
         boolean skips = skipsCaller;
         for (int at = 0; at < words.size(); at += 2) {
             if (at + 1 == words.size()) {
-                throw Subcommands.syntaxError();
+                throw CommandException.syntax();
             }
-            String option = lower(words.get(at));
+            String option = Argument.option(words.get(at));
             if (option.equals("id")) {
                 ids.add(idOf(words.get(at + 1)));
                 while (at + 2 < words.size() && text(words.get(at + 2)).matches("\\d+")) {
@@ -182,13 +182,13 @@ record ClientCommand(RedisPort port) {
                 yield client -> client.ageSeconds() >= seconds;
             }
             case "type" ->
-                switch (lower(word)) {
+                switch (Argument.option(word)) {
                     case "normal" -> client -> !client.session().isSubscribed();
                     case "pubsub" -> client -> client.session().isSubscribed();
                     case "master", "primary", "replica", "slave" -> _ -> false;
-                    default -> throw new CommandException("ERR Unknown client type '" + Subcommands.quoted(word) + "'");
+                    default -> throw new CommandException("ERR Unknown client type '" + Argument.shown(word) + "'");
                 };
-            default -> throw Subcommands.syntaxError();
+            default -> throw CommandException.syntax();
         };
     }
 
@@ -201,10 +201,10 @@ record ClientCommand(RedisPort port) {
     }
 
     private static boolean isYes(Bytes word) {
-        return switch (lower(word)) {
+        return switch (Argument.option(word)) {
             case "yes" -> true;
             case "no" -> false;
-            default -> throw Subcommands.syntaxError();
+            default -> throw CommandException.syntax();
         };
     }
 

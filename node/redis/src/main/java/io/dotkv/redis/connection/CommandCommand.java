@@ -1,5 +1,6 @@
 package io.dotkv.redis.connection;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -88,10 +89,10 @@ final class CommandCommand implements Handler.Local {
 
     private Reply list(List<Bytes> words) {
         boolean isByPattern = words.size() == 3
-                && Subcommands.lower(words.get(0)).equals("filterby")
-                && Subcommands.lower(words.get(1)).equals("pattern");
+                && Argument.option(words.get(0)).equals("filterby")
+                && Argument.option(words.get(1)).equals("pattern");
         if (!words.isEmpty() && !isByPattern) {
-            throw Subcommands.syntaxError();
+            throw CommandException.syntax();
         }
         return Reply.array(table.all().stream()
                 .map(CommandSpec::name)

@@ -1,9 +1,12 @@
 package io.dotkv.redis.connection;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,8 +28,7 @@ record ConfigCommand(List<ConfigParameter> parameters) {
 
     /** Whether a name in lower case matches a pattern in any case. */
     static boolean matches(Bytes pattern, String name) {
-        String prefix = Subcommands.lower(pattern);
-        return prefix.endsWith("*") ? name.startsWith(prefix.substring(0, prefix.length() - 1)) : name.equals(prefix);
+        return Glob.matches(Bytes.utf8(Subcommands.text(pattern).toLowerCase(Locale.ROOT)), Bytes.utf8(name));
     }
 
     private Reply get(List<Bytes> patterns) {
@@ -39,9 +41,9 @@ record ConfigCommand(List<ConfigParameter> parameters) {
 
     private ConfigParameter named(Bytes name) {
         return parameters.stream()
-                .filter(each -> each.name().equals(Subcommands.lower(name)))
+                .filter(each -> each.name().equals(Argument.option(name)))
                 .findFirst()
-                .orElseThrow(() -> new CommandException("ERR Unknown option or number of arguments for CONFIG SET - '"
-                        + Subcommands.quoted(name) + "'"));
+                .orElseThrow(() -> new CommandException(
+                        "ERR Unknown option or number of arguments for CONFIG SET - '" + Argument.shown(name) + "'"));
     }
 }

@@ -8,6 +8,7 @@ import static io.dotkv.redis.session.CommandSpec.Flag.NO_SCRIPT;
 import static io.dotkv.redis.session.CommandSpec.Flag.UNQUEUED;
 import static io.dotkv.redis.session.CommandSpec.Flag.WHILE_SUBSCRIBED;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -73,7 +74,7 @@ public final class ConnectionCommands {
     private static Reply ping(Session session, Request request) {
         List<Bytes> words = request.words();
         if (words.size() > 2) {
-            throw Subcommands.wrongArity("ping");
+            throw CommandException.arity("ping");
         }
         if (session.isSubscribed() && session.protocol() == 2) {
             return Reply.array(List.of(Reply.text("pong"), Reply.of(words.size() == 2 ? words.get(1) : Bytes.EMPTY)));
@@ -109,7 +110,7 @@ public final class ConnectionCommands {
         List<Bytes> words = request.words();
         ClientLogin login = clientOf(session).login();
         if (words.size() > 3) {
-            throw Subcommands.syntaxError();
+            throw CommandException.syntax();
         }
         if (words.size() == 2 && !login.hasPasswords()) {
             throw new CommandException(
@@ -132,15 +133,14 @@ public final class ConnectionCommands {
         String name = client.profile().name();
         int authAt = 0;
         for (int at = 2; at < words.size(); at++) {
-            String option = Subcommands.lower(words.get(at));
+            String option = Argument.option(words.get(at));
             if (option.equals("auth") && at + 2 < words.size()) {
                 authAt = at;
                 at += 2;
             } else if (option.equals("setname") && at + 1 < words.size()) {
                 name = ClientCommand.label("Client names", words.get(++at));
             } else {
-                throw new CommandException(
-                        "ERR Syntax error in HELLO option '" + Subcommands.quoted(words.get(at)) + "'");
+                throw new CommandException("ERR Syntax error in HELLO option '" + Argument.shown(words.get(at)) + "'");
             }
         }
         if (authAt > 0) {

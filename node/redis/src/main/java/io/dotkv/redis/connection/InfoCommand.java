@@ -1,6 +1,7 @@
 package io.dotkv.redis.connection;
 
 import com.google.common.base.Ascii;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.port.PortStatistics;
@@ -44,7 +45,7 @@ final class InfoCommand implements Handler.Local {
     @Override
     public CompletionStage<Reply> run(Session session, Request request) {
         Set<String> asked =
-                request.words().stream().skip(1).map(Subcommands::lower).collect(Collectors.toSet());
+                request.words().stream().skip(1).map(Argument::option).collect(Collectors.toSet());
         boolean isAll = asked.isEmpty() || !Collections.disjoint(asked, ALL);
         return port.survey(client -> waitingOf(client.session()))
                 .thenApply(waiting -> Reply.text(sections(waiting).entrySet().stream()

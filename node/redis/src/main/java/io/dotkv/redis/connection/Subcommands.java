@@ -1,7 +1,7 @@
 package io.dotkv.redis.connection;
 
 import com.google.common.base.Ascii;
-import com.google.common.primitives.Longs;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -19,8 +19,6 @@ import java.util.stream.Stream;
 
 /** A command whose second word says what it does. It adds {@code HELP}. Filled before its first use. */
 final class Subcommands implements Handler.Local {
-
-    private static final int MAX_QUOTED_CHARS = 128;
 
     private final String command;
     private final SortedMap<String, Subcommand> byName = new TreeMap<>();
@@ -49,14 +47,14 @@ final class Subcommands implements Handler.Local {
     @Override
     public CompletionStage<Reply> run(Session session, Request request) {
         List<Bytes> words = request.words();
-        String name = lower(words.get(1));
+        String name = Argument.option(words.get(1));
         Subcommand found = byName.get(name);
         if (found == null) {
-            throw new CommandException("ERR unknown subcommand '" + quoted(words.get(1)) + "'. Try "
+            throw new CommandException("ERR unknown subcommand '" + Argument.shown(words.get(1)) + "'. Try "
                     + Ascii.toUpperCase(command) + " HELP.");
         }
         if (words.size() - 2 < found.least || words.size() - 2 > found.most) {
-            throw wrongArity(command + "|" + name);
+            throw CommandException.arity(command + "|" + name);
         }
         return found.action.run(clientOf(session), words.subList(2, words.size()));
     }
@@ -77,28 +75,7 @@ final class Subcommands implements Handler.Local {
         return new String(word.array(), StandardCharsets.UTF_8);
     }
 
-    static String lower(Bytes word) {
-        return Ascii.toLowerCase(text(word));
-    }
-
-    /** A word as an error may repeat it. */
-    static String quoted(Bytes word) {
-        return Ascii.truncate(text(word), MAX_QUOTED_CHARS, "");
-    }
-
     static long integer(Bytes word, String error) {
-        Long number = Longs.tryParse(text(word));
-        if (number == null) {
-            throw new CommandException(error);
-        }
-        return number;
-    }
-
-    static CommandException wrongArity(String name) {
-        return new CommandException("ERR wrong number of arguments for '" + name + "' command");
-    }
-
-    static CommandException syntaxError() {
-        return new CommandException("ERR syntax error");
+        return Argument.asInteger(word).orElseThrow(() -> new CommandException(error));
     }
 }

@@ -2,7 +2,6 @@ package io.dotkv.redis.port;
 
 import com.google.common.base.Ascii;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.PortStatistics.Cut;
@@ -11,6 +10,7 @@ import io.dotkv.redis.resp.ReplyEncoder;
 import io.dotkv.redis.resp.RequestDecoder;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Connection;
+import io.dotkv.redis.session.Queueing;
 import io.dotkv.redis.session.Session;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.tls.DeniedException;
@@ -32,10 +32,6 @@ import org.slf4j.LoggerFactory;
 /**
  * One connection between its socket and its session.
  *
- * <p>It reads on while replies wait, because many libraries send a whole pipeline before they read. It stops reading
- * when its backlog is large, or the memory of the node or the user is scarce. A client that holds memory and neither
- * sends nor reads is closed.
- *
  * <p>When the input ends, by the client, a bad frame or the stop of the node, the requests that have arrived whole are
  * still answered. Only one that is blocked is given up.
  *
@@ -45,14 +41,6 @@ import org.slf4j.LoggerFactory;
 public final class ClientConnection extends ChannelDuplexHandler implements Connection {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-    private static final int MAX_BACKLOG_BYTES = 8 << 20;
-
-    /** What a connection may hold of requests even when the memory is scarce. */
-    private static final int SMALL_BYTES = 4 << 10;
-
-    /** Counted in ticks, so that a pause of this process does not count. */
-    private static final int STALL_SECONDS = 30;
-
     private static final long ENDING_POLL_MILLIS = 5;
     private static final Reply NO_ROOM = new Reply.Failed(
             Errors.NOT_APPLIED + " The node has no room for a request or reply of this size at present. (OVERLOADED)");
@@ -69,14 +57,11 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
     private ClientLogin login;
     private ReplyBuffer replies;
     private ReplyEncoder encoder;
+    private FlowControl flow;
     private State state = State.READING;
     private @Nullable Reply lastWords;
     private long readNanos = openedNanos;
-    private long receivedBytes;
-    private long heldBytes;
-    private boolean isPaused;
     private boolean wasUnwritable;
-    private boolean isWatched;
 
     private enum State {
         READING,
@@ -98,6 +83,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
         context = added;
         replies = new ReplyBuffer(added, port.replies(), this::review);
         encoder = new ReplyEncoder(replies);
+        flow = new FlowControl(added.channel(), port.requests(), replies, () -> cut(Cut.SLOW_CLIENT));
         session = port.sessions().open(this, new LoopScheduler(added.channel().eventLoop()), null);
         login = new ClientLogin(port, connection, session, () -> cut(Cut.CREDENTIALS));
         lastWords = login.byConnection().orElse(null);
@@ -117,7 +103,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
             if (state == State.READING && lastWords != null) {
                 refuse(Cut.CREDENTIALS, lastWords);
             }
-            receivedBytes += bytes.readableBytes();
+            flow.noteRead();
             readNanos = System.nanoTime();
             decode(bytes.nioBuffer());
         } catch (BadFrameException broken) {
@@ -140,6 +126,8 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
             if (login.isStranger()) {
                 // If this is AUTH, the next request may be large.
                 dispatch();
+            } else if (!flow.hasRoomFor(session.backlogBytes() + queuedBytes())) {
+                refuse(Cut.NO_ROOM, NO_ROOM);
             }
         }
     }
@@ -160,12 +148,12 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
     }
 
     private void requireRoomForPart() {
-        if (decoder.heldBytes() <= SMALL_BYTES) {
+        if (decoder.heldBytes() <= FlowControl.SMALL_BYTES) {
             return;
         }
         try {
             login.bytes().requireRoom();
-            if (port.requests().isExceeded() && port.requests().heldBytes() > heldBytes) {
+            if (!flow.hasRoomFor(decoder.heldBytes())) {
                 refuse(Cut.NO_ROOM, NO_ROOM);
             }
         } catch (DeniedException denial) {
@@ -188,14 +176,20 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
         if (login.isStranger() && Errors.hasCode(reply, "NOAUTH")) {
             login.recordRefusal();
         }
-        if (isPush
-                ? replies.unsentBytes() > ReplyBuffer.MAX_BYTES || replies.isOverdrawn()
-                : !isRead && replies.isOverdrawn()) {
+        if (holdsTooMuch(isPush, isRead)) {
             cut(Cut.SLOW_CLIENT);
         } else if (isPush || profile.takes(command)) {
             encoder.write(sent, session.protocol() == 3);
             replies.flushSoon();
         }
+    }
+
+    /** Commands wait for a client that is behind, and large reads are refused. Messages can do neither. */
+    private boolean holdsTooMuch(boolean isPush, boolean isRead) {
+        if (login.isStranger()) {
+            return replies.unsentBytes() > FlowControl.SMALL_BYTES;
+        }
+        return (isPush && replies.unsentBytes() > ReplyBuffer.MAX_BYTES) || (!isRead && replies.isOverdrawn());
     }
 
     @Override
@@ -301,51 +295,23 @@ public final class ClientConnection extends ChannelDuplexHandler implements Conn
         if (state == State.CLOSED) {
             return;
         }
-        long backlog = session.backlogBytes();
-        long unsent = replies.unsentBytes();
-        ByteBudget all = port.requests();
-        long held = backlog + decoder.heldBytes();
-        all.add(held - heldBytes);
-        heldBytes = held;
-        login.bytes().hold(held + unsent);
-        connection.setBusy(held + unsent > 0 || session.isSubscribed() || session.queuedCommands() >= 0);
-        boolean pauses = backlog > MAX_BACKLOG_BYTES
-                || (backlog > SMALL_BYTES
-                        && (all.heldBytes() > all.maxBytes() / 2
-                                || login.bytes().isScarce()));
-        if (pauses || isPaused) {
-            context.channel().config().setAutoRead(!pauses);
-        }
-        isPaused = pauses;
-        if (!isWatched && waitsForClient()) {
-            watch(progress(), 0);
-        }
+        flow.update(session.backlogBytes(), decoder.heldBytes(), queuedBytes(), login.bytes());
+        connection.setBusy(!session.isIdle()
+                || decoder.heldBytes() + replies.unsentBytes() > 0
+                || session.isSubscribed()
+                || session.queuedCommands() >= 0);
     }
 
-    private boolean waitsForClient() {
-        return state != State.CLOSED && (replies.isStuck() || (!isPaused && decoder.heldBytes() > SMALL_BYTES));
-    }
-
-    private long progress() {
-        return replies.isStuck() ? replies.sentBytes() : -receivedBytes;
-    }
-
-    private void watch(long before, int stalledSeconds) {
-        isWatched = waitsForClient();
-        long now = progress();
-        int stalled = now == before ? stalledSeconds + 1 : 0;
-        if (isWatched && stalled > STALL_SECONDS) {
-            cut(Cut.SLOW_CLIENT);
-        } else if (isWatched) {
-            var _ = context.executor().schedule(() -> watch(now, stalled), 1, TimeUnit.SECONDS);
-        }
+    private long queuedBytes() {
+        Queueing queue = session.queueing();
+        return queue == null ? 0 : queue.sizeBytes();
     }
 
     private void release() {
         session.close();
         login.end();
         replies.discard();
-        port.requests().release(heldBytes);
+        flow.release();
         port.remove(context.channel().eventLoop(), this);
         closed.complete(null);
     }

@@ -1,9 +1,9 @@
 package io.dotkv.redis.resp;
 
+import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.netty.buffer.ByteBuf;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -39,8 +39,9 @@ public final class ReplyEncoder {
             case Reply.Failed(String text) -> line('-', text);
             case Reply.Nil _ when isResp3 -> line('_', "");
             case Reply.Nil(boolean isArray) -> head(isArray ? '*' : '$', -1);
-            case Reply.Real(double value) when isResp3 -> line(',', textOf(value));
-            case Reply.Real(double value) -> bulk(Bytes.utf8(textOf(value)).array());
+            case Reply.Real(double value) when isResp3 -> line(',', Doubles.format(value));
+            case Reply.Real(double value) ->
+                bulk(Bytes.utf8(Doubles.format(value)).array());
             case Reply.Items(Reply.Shape shape, List<Reply> items) ->
                 items(isResp3 ? shape : Reply.Shape.ARRAY, items, isResp3);
         }
@@ -61,13 +62,6 @@ public final class ReplyEncoder {
             }
             write(item, isResp3);
         }
-    }
-
-    private static String textOf(double value) {
-        if (!Double.isFinite(value)) {
-            return Double.isNaN(value) ? "nan" : value > 0 ? "inf" : "-inf";
-        }
-        return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
     }
 
     private void bulk(byte[] bytes) {
