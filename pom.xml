@@ -218,6 +218,13 @@
       </dependency>
       <dependency>
         <groupId>io.dotkv</groupId>
+        <artifactId>commands</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
         <artifactId>redis</artifactId>
         <version>${project.version}</version>
       </dependency>

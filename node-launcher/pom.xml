@@ -24,6 +24,12 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>commands</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>proto</artifactId>
     </dependency>
     <dependency>

@@ -25,16 +25,22 @@ public final class Doubles {
 
     /** The number in a word. One that is too large or too small for a double is none, and neither is NaN. */
     public static OptionalDouble asDouble(Bytes word) {
+        OptionalDouble nearest = nearest(word);
+        double number = nearest.orElse(1);
+        boolean isLost = (number == 0 && !ZERO.matcher(textOf(word)).matches())
+                || (Double.isInfinite(number) && !INFINITY.matcher(textOf(word)).matches());
+        return isLost ? OptionalDouble.empty() : nearest;
+    }
+
+    /** The double that is nearest to the number in a word, which may be zero or infinite. */
+    static OptionalDouble nearest(Bytes word) {
         OptionalLong integer = Argument.asInteger(word);
         if (integer.isPresent()) {
             return OptionalDouble.of((double) integer.getAsLong());
         }
         String text = textOf(word);
         if (DECIMAL.matcher(text).matches()) {
-            double number = Double.parseDouble(text);
-            boolean isLost = Double.isInfinite(number)
-                    || (number == 0 && !ZERO.matcher(text).matches());
-            return isLost ? OptionalDouble.empty() : OptionalDouble.of(number);
+            return OptionalDouble.of(Double.parseDouble(text));
         }
         return INFINITY.matcher(text).matches()
                 ? OptionalDouble.of(text.charAt(0) == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY)

@@ -51,7 +51,10 @@ interface MemberBounds {
     }
 
     private static double scoreIn(Bytes bound) {
-        return Doubles.parse(isOpen(bound) ? afterMark(bound) : bound, "ERR min or max is not a float");
+        Bytes number = isOpen(bound) ? afterMark(bound) : bound;
+        return number.isEmpty()
+                ? 0
+                : Doubles.nearest(number).orElseThrow(() -> new CommandException("ERR min or max is not a float"));
     }
 
     private static boolean isName(Bytes bound) {

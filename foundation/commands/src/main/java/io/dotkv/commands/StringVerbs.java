@@ -84,12 +84,13 @@ final class StringVerbs {
 
     private static Reply getAndExpire(List<Bytes> words, Slot slot) {
         StringOptions options = StringOptions.parse(words.iterator(), false);
+        long expiresMillis = options.expiresMillis(slot.nowMillis(), "getex");
         Bytes value = slot.string();
         if (value == null) {
             return Reply.NIL;
         }
-        if (options.amount() != null) {
-            slot.expireAt(options.expiresMillis(slot.nowMillis(), "getex"));
+        if (expiresMillis != 0) {
+            slot.expireAt(expiresMillis);
         } else if (options.expiry().equals("persist")) {
             slot.persist();
         }

@@ -1,0 +1,162 @@
+package io.dotkv.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.testkit.CommandForms;
+import io.dotkv.commands.testkit.RandomCommands;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.KeyState;
+import io.dotkv.kernel.testkit.Seeds;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the stores rely on. The replies themselves are compared with Valkey's by {@code ValkeyComparisonTest}. */
+class VerbsTest {
+
+    private final TestedKey key = new TestedKey();
+
+    @Test
+    void everyVerbHasARandomForm() {
+        assertThat(CommandForms.ONE_KEY.stream()
+                        .flatMap(form ->
+                                Stream.of(form.replace("=", "").split(" ", 2)[0].split("\\|", -1))))
+                .containsAll(Verbs.all().stream()
+                        .filter(verb -> !verb.isInternal())
+                        .map(Verb::name)
+                        .toList());
+    }
+
+    @Test
+    void readersChangeNothingWritersRevealNothingAndAStoredKeyRepliesAlike() {
+        Seeds.run(1, random -> {
+            RandomCommands commands = new RandomCommands(random, "k", CommandForms.ONE_KEY);
+            Map<String, TestedKey> keys = new HashMap<>();
+            for (int done = 0; done < 600; done++) {
+                List<String> words = commands.next();
+                if (words.size() > 1) {
+                    check(
+                            keys.computeIfAbsent(words.get(1), _ -> new TestedKey()),
+                            TestedKey.command(words.getFirst(), words.subList(2, words.size())));
+                }
+            }
+        });
+    }
+
+    private static void check(TestedKey key, Command command) {
+        String verb = command.verb().name();
+        Bytes stored = key.value.encode();
+        TestedKey copy = new TestedKey(
+                stored == null
+                        ? new MemoryValue()
+                        : MemoryValue.decode(stored, key.value.expiresMillis(), Bytes.utf8("v")));
+        Executed done = key.execute(command);
+        if (!verb.matches("spop|.rand.*")) {
+            assertThat(copy.execute(command)).as(verb).isEqualTo(done);
+            assertThat(copy.value.encode()).as(verb).isEqualTo(key.value.encode());
+        }
+        if (command.effect() == Verb.Effect.READ || done.reply() instanceof Reply.Failed) {
+            assertThat(done.effect()).as(verb).isEqualTo(Executed.Effect.NONE);
+        }
+        if (command.effect() == Verb.Effect.WRITE) {
+            assertThat(done.reply()).as(verb).isNotInstanceOfAny(Reply.Bulk.class, Reply.Real.class, Reply.Items.class);
+        }
+    }
+
+    @Test
+    void setAndZaddNeedTheRightToReadOnlyWithOptionsThatReveal() {
+        assertThat(Stream.of("set get", "set v ex 5 nx", "zadd gt ch 1 incr").map(VerbsTest::effectOf))
+                .containsOnly(Verb.Effect.WRITE);
+        assertThat(Stream.of("set v GET", "set v IfEq old", "zadd xx INCR 0 m").map(VerbsTest::effectOf))
+                .containsOnly(Verb.Effect.READ_WRITE);
+    }
+
+    private static Verb.Effect effectOf(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        return TestedKey.command(words.getFirst(), words.subList(1, words.size()))
+                .effect();
+    }
+
+    private Edit editOf(KeyState state, String verb, Object... arguments) {
+        Slot slot = key.slot(state);
+        assertThat(TestedKey.command(verb, List.of(arguments)).run(slot)).isNotInstanceOf(Reply.Failed.class);
+        return slot.edit();
+    }
+
+    @Test
+    void aPlainSetDoesNotLookAtTheKey() {
+        KeyState untouchable = (KeyState)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {KeyState.class}, (_, method, _) -> {
+                    throw new AssertionError(method.getName());
+                });
+        Edit edit = editOf(untouchable, "set", "v", "ex", 5);
+        assertThat(edit.clears()).isTrue();
+        assertThat(edit.string()).isEqualTo(Bytes.utf8("v"));
+        assertThat(edit.expiry()).hasValue(key.nowMillis + 5_000);
+    }
+
+    @Test
+    void anIncrementNamesItsExactAmount() {
+        assertThat(editOf(key.value, "decrby", 3).amount()).hasValue(-3);
+        Bytes name = Bytes.utf8("m");
+        assertThat(editOf(key.value, "hincrby", name, 4).elements().values())
+                .containsExactly(new Edit.Add(Element.field(name, Bytes.utf8("4")), BigDecimal.valueOf(4)));
+        key.run("zadd", "1e16", name);
+        assertThat(editOf(key.value, "zincrby", "2.5", name).elements().values())
+                .containsExactly(new Edit.Add(Element.scored(name, 1e16 + 2), BigDecimal.TWO));
+        assertThat(editOf(key.value, "zincrby", "inf", name).elements().values())
+                .containsExactly(new Edit.Put(Element.scored(name, Double.POSITIVE_INFINITY)));
+    }
+
+    @Test
+    void aMemberThatIsAddedAgainIsWrittenButIsNoVisibleChange() {
+        key.run("sadd", "a");
+        Edit edit = editOf(key.value, "sadd", "a");
+        assertThat(edit.elements().values()).containsExactly(new Edit.Put(Element.member(Bytes.utf8("a"))));
+        assertThat(edit.isVisible()).isFalse();
+        assertThat(editOf(key.value, "sadd", "b", "a", "b").isVisible()).isTrue();
+    }
+
+    @Test
+    void aKeyIsGoneAtItsTimeAndAnEmptiedOneLosesItsExpiry() {
+        key.run("set", "v", "px", 1_500);
+        assertThat(key.text("ttl")).isEqualTo("2");
+        key.nowMillis += 1_499;
+        assertThat(key.text("pttl")).isEqualTo("1");
+        key.nowMillis++;
+        assertThat(key.text("get")).isEqualTo("nil");
+        key.run("rpush", "a");
+        key.run("expire", 10);
+        assertThat(key.execute(TestedKey.command("lpop", List.of())).effect()).isEqualTo(Executed.Effect.DELETED);
+        key.run("rpush", "b");
+        assertThat(key.text("ttl")).isEqualTo("-1");
+    }
+
+    @Test
+    void whatIsTooLargeIsRefusedAndChangesNothing() {
+        Bytes most = Bytes.wrap(new byte[TestedKey.MAX_VALUE_BYTES]);
+        key.run("set", most);
+        assertThat(List.of(
+                        key.text("append", "x"),
+                        key.text("setrange", Long.MAX_VALUE, "x"),
+                        key.text("setbit", 1L << 31, 1)))
+                .containsOnly("-ERR string exceeds maximum allowed size (1048576 bytes)");
+        key.run("del");
+        assertThat(key.text("zadd", 1, "a", 2, most)).startsWith("-ERR member or field exceeds");
+        assertThat(key.text("rpush", Collections.nCopies(17, most).toArray())).endsWith("do it in parts");
+        assertThat(key.text("exists")).isEqualTo("0");
+        IntStream.range(0, 17).forEach(_ -> key.run("rpush", most));
+        assertThat(List.of(key.text("lrange", 0, -1), key.text("lpop", 17)))
+                .allMatch(text -> text.endsWith("read it in pages"));
+        assertThat(key.text("llen")).isEqualTo("17");
+        assertThat(editOf(key.value, "ltrim", 1, 0).clears()).isTrue();
+    }
+}
