@@ -69,6 +69,7 @@
     <tcnative.version>2.0.81.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <luajava.version>4.0.2</luajava.version>
     <guava.version>33.8.0-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -265,6 +266,12 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>luajit-platform</artifactId>
+        <version>${luajava.version}</version>
+        <classifier>natives-desktop</classifier>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

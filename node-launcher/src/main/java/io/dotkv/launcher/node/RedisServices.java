@@ -9,6 +9,8 @@ import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.script.ScriptCommands;
+import io.dotkv.redis.script.ScriptLimits;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.server.NodeServer;
@@ -63,6 +65,8 @@ final class RedisServices {
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
                 () -> Node.isServing(layers.replication()));
+        ScriptCommands.addTo(
+                sessions.commands(), ScriptLimits.of(settings.memory().scriptBytes()));
         ConnectionCommands.addTo(sessions.commands(), port, facts, parameters(facts));
     }
 

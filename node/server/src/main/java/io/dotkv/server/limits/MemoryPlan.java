@@ -192,6 +192,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return network / 8;
     }
 
+    /** Of the reserve: the Lua scripts that are running. */
+    public long scriptBytes() {
+        return limit / 16;
+    }
+
     /** How many connections fit. Each takes 8 kB of the heap, and 20 kB in all with TLS: a fifth of either. */
     public long connections() {
         return (network * CONNECTIONS_PER_NETWORK_MIB) >> 20;

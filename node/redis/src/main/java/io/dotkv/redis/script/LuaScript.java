@@ -1,0 +1,69 @@
+package io.dotkv.redis.script;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.Hashing;
+import io.dotkv.commands.CommandException;
+import io.dotkv.kernel.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The text of a script.
+ *
+ * @param sha its SHA-1, in lower case
+ * @param isReadOnly whether its first line has the flag {@code no-writes}
+ */
+record LuaScript(Bytes source, String sha, boolean isReadOnly) {
+
+    private static final Bytes SHEBANG = Bytes.utf8("#!");
+    private static final String FLAGS = "flags=";
+    private static final String NO_WRITES = "no-writes";
+
+    /** All but the first are about checks that a node does not make. */
+    private static final List<String> KNOWN_FLAGS =
+            List.of(NO_WRITES, "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
+
+    /** @throws CommandException if it is too long, or its first line asks for something unknown */
+    static LuaScript of(Bytes source) {
+        if (source.length() > ScriptLimits.MAX_SOURCE_BYTES) {
+            throw new CommandException("ERR a script has at most " + ScriptLimits.MAX_SOURCE_BYTES + " bytes");
+        }
+        boolean isReadOnly = source.startsWith(SHEBANG) && flagsOf(source).contains(NO_WRITES);
+        return new LuaScript(source, shaOf(source), isReadOnly);
+    }
+
+    /* The protocol names scripts by it. */
+    @SuppressWarnings("deprecation")
+    static String shaOf(Bytes bytes) {
+        return Hashing.sha1().hashBytes(bytes.array()).toString();
+    }
+
+    private static List<String> flagsOf(Bytes source) {
+        String line = new String(source.array(), StandardCharsets.UTF_8)
+                .lines()
+                .findFirst()
+                .orElseThrow();
+        List<String> words = Splitter.on(' ').omitEmptyStrings().splitToList(line);
+        if (!words.getFirst().equalsIgnoreCase("#!lua")) {
+            throw new CommandException(
+                    "ERR Could not find scripting engine '" + words.getFirst().substring(2) + "'");
+        }
+        List<String> flags = new ArrayList<>();
+        for (String option : words.subList(1, words.size())) {
+            if (!option.startsWith(FLAGS)) {
+                throw new CommandException("ERR Unknown lua shebang option: " + option);
+            }
+            Splitter.on(',')
+                    .omitEmptyStrings()
+                    .split(option.substring(FLAGS.length()))
+                    .forEach(flags::add);
+        }
+        for (String flag : flags) {
+            if (!KNOWN_FLAGS.contains(flag)) {
+                throw new CommandException("ERR Unexpected flag in script shebang: " + flag);
+            }
+        }
+        return flags;
+    }
+}

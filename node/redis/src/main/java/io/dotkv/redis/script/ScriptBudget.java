@@ -1,0 +1,105 @@
+package io.dotkv.redis.script;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.kernel.ByteBudget;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time and memory of one script, from its arrival to its end. Once it has exceeded either, it stays so. It is used
+ * by one thread at a time, and its checks neither throw nor allocate: native code calls them.
+ */
+final class ScriptBudget {
+
+    /** What an empty state takes, and the unit in which more is taken from the node. */
+    private static final long UNIT_BYTES = 128 << 10;
+
+    private enum Excess {
+        COMPUTING,
+        TOTAL_TIME,
+        OWN_MEMORY,
+        SHARED_MEMORY
+    }
+
+    private final ScriptLimits limits;
+    private final ByteBudget shared;
+    private final LongSupplier nanos;
+    private final long arrivedNanos;
+    private long computedNanos;
+    private long resumedNanos;
+    private long usedBytes;
+    private long takenBytes;
+    private @Nullable Excess excess;
+
+    /** @throws CommandException if the node has no memory for another script */
+    ScriptBudget(ScriptLimits limits, ByteBudget shared, LongSupplier nanos) {
+        this.limits = limits;
+        this.shared = shared;
+        this.nanos = nanos;
+        this.arrivedNanos = nanos.getAsLong();
+        if (!use(UNIT_BYTES)) {
+            throw new CommandException("BUSY too many scripts are running on this node");
+        }
+    }
+
+    void resumed() {
+        resumedNanos = nanos.getAsLong();
+    }
+
+    void paused() {
+        computedNanos += nanos.getAsLong() - resumedNanos;
+    }
+
+    /** Whether a script that has been resumed may go on. */
+    boolean isLeft() {
+        long now = nanos.getAsLong();
+        if (excess == null && computedNanos + now - resumedNanos > limits.computingNanos()) {
+            excess = Excess.COMPUTING;
+        } else if (excess == null && now - arrivedNanos > limits.totalNanos()) {
+            excess = Excess.TOTAL_TIME;
+        }
+        return excess == null;
+    }
+
+    /** Counts memory, or gives it back if negative. False if the script has exceeded a limit. */
+    boolean use(long bytes) {
+        usedBytes += bytes;
+        if (excess == null && usedBytes > takenBytes) {
+            long more = Math.ceilDiv(usedBytes - takenBytes, UNIT_BYTES) * UNIT_BYTES;
+            if (usedBytes > limits.memoryOfOneBytes()) {
+                excess = Excess.OWN_MEMORY;
+            } else if (shared.tryTake(more)) {
+                takenBytes += more;
+            } else {
+                excess = Excess.SHARED_MEMORY;
+            }
+        }
+        return excess == null;
+    }
+
+    /** @throws CommandException unless {@link #isLeft} */
+    void check() {
+        if (!isLeft()) {
+            throw new CommandException(
+                    switch (Objects.requireNonNull(excess)) {
+                        case COMPUTING ->
+                            "ERR the script has computed for more than " + millis(limits.computingNanos());
+                        case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos());
+                        case OWN_MEMORY -> "OOM the script needs more than " + limits.memoryOfOneBytes() + " bytes";
+                        case SHARED_MEMORY ->
+                            "OOM the scripts of this node need more than " + limits.memoryBytes() + " bytes";
+                    });
+        }
+    }
+
+    void release() {
+        shared.release(takenBytes);
+        takenBytes = 0;
+    }
+
+    private static String millis(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos) + " ms";
+    }
+}

@@ -1,0 +1,30 @@
+package io.dotkv.redis.script;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What the scripts of a node may take.
+ *
+ * @param memoryBytes of all running scripts together, with their garbage. One may take half
+ * @param computingNanos of one script, without its waits for commands and for a thread
+ * @param totalNanos of one script, with them
+ */
+public record ScriptLimits(long memoryBytes, long computingNanos, long totalNanos) {
+
+    static final int MAX_SOURCE_BYTES = 256 << 10;
+
+    /** Of the words of a call and of a result, as {@link Reply#weightBytes} counts. */
+    static final long MAX_VALUE_BYTES = 24L << 20;
+
+    /** Of the tables in a result. */
+    static final int MAX_DEPTH = 64;
+
+    /** With the usual times. */
+    public static ScriptLimits of(long memoryBytes) {
+        return new ScriptLimits(memoryBytes, TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(30));
+    }
+
+    long memoryOfOneBytes() {
+        return memoryBytes / 2;
+    }
+}

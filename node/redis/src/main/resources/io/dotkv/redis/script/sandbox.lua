@@ -1,0 +1,236 @@
+-- Builds what a script sees, and returns the function that runs one. The globals of this file, and of the libraries
+-- beside it, are those of LuaJIT; a script never gets them. It gets no native function that can take more than linear
+-- time or that calls back into Lua, since the hook that ends a script runs only between instructions.
+--
+-- Whatever is needed from the node is asked for by a yield, whose first value names the question.
+
+local ask, getinfo = coroutine.yield, debug.getinfo
+local NAME = "@user_script"
+local PIECE_BYTES = 1024
+local DEEPEST_LIBRARY_CALL = 4096
+
+-- The node takes this hook off, and puts it on every instruction of a script that has to end.
+debug.sethook(function() error("the script is ended", 0) end, "", 2 ^ 30)
+
+local maxSourceBytes, onlyLine
+
+-- The line that the script is at. A tail call leaves none.
+local function line()
+  for level = 2, DEEPEST_LIBRARY_CALL do
+    local frame = getinfo(level, "Sl")
+    if not frame then break end
+    if frame.source == NAME then return frame.currentline end
+  end
+  return onlyLine
+end
+
+-- What the libraries are given.
+local host = {}
+
+function host.fail(message)
+  local at = line()
+  error(at and "user_script:" .. at .. ": " .. message or message, 0)
+end
+
+function host.badArgument(position, name, why)
+  host.fail("bad argument #" .. position .. " to '" .. name .. "' (" .. why .. ")")
+end
+
+function host.text(value, position, name)
+  if type(value) == "string" or type(value) == "number" then return tostring(value) end
+  host.badArgument(position, name, "string expected, got " .. type(value))
+end
+
+function host.number(value, position, name)
+  return type(value) ~= "nil" and tonumber(value)
+    or host.badArgument(position, name, "number expected, got " .. type(value))
+end
+
+function host.integer(value, position, name)
+  return (math.modf(host.number(value, position, name)))
+end
+
+local libraries = {}
+
+function host.library(name)
+  libraries[name] = libraries[name] or assert(loadstring(ask("library", name), "=" .. name))(host)
+  return libraries[name]
+end
+
+local function lazy(library, name)
+  return function(...) return host.library(library)[name](...) end
+end
+
+local function with(chosen, from, names)
+  for name in string.gmatch(names, "%S+") do chosen[name] = from[name] end
+  return chosen
+end
+
+local environment = {}
+
+-- The source is read in pieces, so that the hook runs while it is compiled.
+local function compile(source, name)
+  if #source > maxSourceBytes then return nil, "the source has more than " .. maxSourceBytes .. " bytes" end
+  local read = 0
+  local chunk, problem = load(function()
+    read = read + PIECE_BYTES
+    return string.sub(source, read - PIECE_BYTES + 1, read)
+  end, name, "t", environment)
+  -- An error of the hook that `load` catches leaves hooks off. The node does not resume a script that it has ended.
+  if not chunk then ask("proceed") end
+  -- A literal such as 1LL makes a value of LuaJIT's foreign function interface.
+  if debug.getregistry()._LOADED.ffi then return nil, "malformed number" end
+  return chunk, problem
+end
+
+local function errorText(problem)
+  local text = type(problem) == "table" and rawget(problem, "err")
+  return type(text) == "string" and text
+end
+
+local function caught(ok, ...)
+  if ok then return true, ... end
+  return false, errorText(...) or (...)
+end
+
+-- A native handler would run inside the hook, where nothing can end it.
+local function handled(handler, ok, ...)
+  if ok then return true, ... end
+  return false, (select(2, pcall(handler, (...))))
+end
+
+local function format(...)
+  for position = 2, select("#", ...) do
+    if type((select(position, ...))) == "table" then
+      host.badArgument(position, "format", "string or number expected, got table")
+    end
+  end
+  return string.format(...)
+end
+
+local function insert(list, ...)
+  if select("#", ...) == 2 then return host.library("tables").insert(list, ...) end
+  return table.insert(list, ...)
+end
+
+-- As few digits as give the same number.
+local function digits(number)
+  if number % 1 == 0 and math.abs(number) <= 2 ^ 62 then return string.format("%d", number) end
+  for precision = 15, 16 do
+    local text = string.format("%." .. precision .. "g", number)
+    if tonumber(text) == number then return text end
+  end
+  return string.format("%.17g", number)
+end
+
+local function command(...)
+  local words, count = { ... }, select("#", ...)
+  if count == 0 then return { err = "ERR Please specify at least one argument for this call" } end
+  for at = 1, count do
+    if type(words[at]) == "number" then
+      words[at] = digits(words[at])
+    elseif type(words[at]) ~= "string" then
+      return { err = "ERR Command arguments must be strings or integers" }
+    end
+  end
+  return ask("call", words)
+end
+
+local function refuse(why)
+  error({ err = "ERR " .. why })
+end
+
+local WRONG_ARGUMENTS = "ERR wrong number or type of arguments"
+
+local server = { pcall = command, LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3 }
+
+function server.call(...)
+  local reply = command(...)
+  if errorText(reply) then error(reply) end
+  return reply
+end
+
+function server.error_reply(text)
+  if type(text) ~= "string" then return { err = WRONG_ARGUMENTS } end
+  text = string.gsub(text, "^%-", "")
+  return { err = string.find(text, " ", 1, true) and text or "ERR " .. text }
+end
+
+function server.status_reply(text)
+  return type(text) == "string" and { ok = text } or { err = WRONG_ARGUMENTS }
+end
+
+function server.sha1hex(...)
+  if select("#", ...) ~= 1 then refuse("wrong number of arguments") end
+  return ask("sha1", (type(...) == "string" or type(...) == "number") and tostring(...) or "")
+end
+
+function server.log(level, ...)
+  if select("#", ...) == 0 then refuse("server.log() requires two arguments or more.") end
+  if not tonumber(level) then refuse("First argument must be a number (log level).") end
+  if not (tonumber(level) >= 0 and tonumber(level) <= 3) then refuse("Invalid log level.") end
+  local parts = {}
+  for at = 1, select("#", ...) do parts[at] = tostring((select(at, ...))) end
+  ask("log", tonumber(level), table.concat(parts, " "))
+end
+
+function server.setresp(version)
+  if tonumber(version) ~= 2 and tonumber(version) ~= 3 then refuse("RESP version must be 2 or 3.") end
+  ask("protocol", tonumber(version))
+end
+
+-- Replicas always get the effects of a script.
+function server.replicate_commands() return true end
+
+local globals = with({
+  _G = environment,
+  redis = server,
+  server = server,
+  bit = bit,
+  math = math,
+  pcall = function(...) return caught(pcall(...)) end,
+  xpcall = function(body, handler) return handled(handler, pcall(body)) end,
+  loadstring = function(source) return compile(host.text(source, 1, "loadstring"), "=(string)") end,
+  string = with({
+    format = format,
+    find = lazy("patterns", "find"),
+    match = lazy("patterns", "match"),
+    gmatch = lazy("patterns", "gmatch"),
+    gsub = lazy("patterns", "gsub"),
+  }, string, "byte char len lower rep reverse sub upper"),
+  table = with({ insert = insert, sort = lazy("tables", "sort") }, table, "concat foreach foreachi getn maxn remove"),
+}, _G, [[_VERSION assert collectgarbage error gcinfo getmetatable ipairs next pairs rawequal rawget rawset select
+  setmetatable tonumber tostring type unpack]])
+
+debug.setmetatable("", { __index = globals.string, __metatable = false })
+
+setmetatable(globals, {
+  __index = function(_, name)
+    if name == "cjson" or name == "cmsgpack" or name == "struct" then return host.library(name) end
+    host.fail("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'")
+  end,
+})
+
+setmetatable(environment, {
+  __index = globals,
+  __newindex = function() host.fail("Attempt to modify a readonly table") end,
+  __metatable = false,
+})
+
+-- Ends with "returned" and a value, "invalid" and a message, or "raised", a message and a line. Without keys it only
+-- compiles.
+return function(source, maxBytes, seed, keys, arguments)
+  maxSourceBytes, onlyLine = maxBytes, not string.find(source, "\n", 1, true) and 1 or nil
+  local script, problem = compile(source, NAME)
+  if not script then return "invalid", problem end
+  if not keys then return "returned" end
+  globals.KEYS, globals.ARGV = keys, arguments
+  math.randomseed(seed)
+  local at
+  local ok, result = xpcall(script, function(raised)
+    at = line()
+    return raised
+  end)
+  if ok then return "returned", result end
+  return "raised", errorText(result) or "ERR " .. (type(result) == "table" and "unknown error" or tostring(result)), at
+end
