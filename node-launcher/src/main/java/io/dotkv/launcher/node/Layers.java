@@ -20,6 +20,9 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly;
+import io.dotkv.redis.bus.Bus;
+import io.dotkv.redis.bus.BusPorts;
+import io.dotkv.redis.pubsub.ExpiryEvents;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
@@ -82,6 +85,7 @@ final class Layers {
     private @Nullable LocalCluster cluster;
     private @Nullable LocalReplication replication;
     private @Nullable ClientApi clientApi;
+    private @Nullable Bus bus;
 
     /** @param fatal is told when the process cannot go on */
     Layers(NodeSettings settings, Ports ports, NodeMetrics metrics, Consumer<Throwable> fatal) {
@@ -178,6 +182,11 @@ final class Layers {
     /** With all its wrappers. Of a process with the replication layer. */
     ClientApi clientApi() {
         return Objects.requireNonNull(clientApi);
+    }
+
+    /** Of a process with the replication layer. */
+    Bus bus() {
+        return Objects.requireNonNull(bus);
     }
 
     CallObservers observers() {
@@ -310,6 +319,26 @@ final class Layers {
                 new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics);
         clientApi = offered.api();
         services.addAll(offered.services());
+        buildBus(members);
+    }
+
+    /** Also without the Redis port: keys expire here that clients of other nodes want to hear of. */
+    private void buildBus(Cluster members) {
+        Bus own = new Bus(
+                new BusPorts(settings.name(), ports.clock(), ports.watches(), this::replicationChannel),
+                settings.memory().busBytes(),
+                settings.keyspaceEvents());
+        bus = own;
+        ExpiryEvents expiry = new ExpiryEvents(own);
+        if (storage != null) {
+            storage.onExpiry(expiry);
+        }
+        var _ = members.watch(view -> {
+            own.follow(view.members());
+            expiry.follow(view);
+        });
+        assembly.onClose(own::close);
+        offer(own.service(), this::self);
     }
 
     private Cluster attach() {

@@ -283,6 +283,7 @@ public final class NodeCommand implements Callable<Integer> {
                 memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable(), isEmbedded),
                 security.settings(nodeName().name(), listen),
                 redis.settings(running.contains(Service.REPLICATION), security),
+                redis.keyspaceEvents(),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
         kubernetes.check(settings);
         return settings;

@@ -53,6 +53,7 @@ import java.util.TreeMap;
  * @param memory how the memory is divided
  * @param security TLS, authentication and the audit log
  * @param redis the Redis port, if there is one
+ * @param keyspaceEvents the classes of keyspace notifications, until a Redis client sets others
  * @param parentPid the process to end with
  */
 record NodeSettings(
@@ -73,6 +74,7 @@ record NodeSettings(
         MemoryPlan memory,
         SecuritySettings security,
         Optional<RedisChoice> redis,
+        String keyspaceEvents,
         OptionalLong parentPid) {
     private static final int MIN_KEY_BYTES = 8 << 20;
     private static final int BESIDE_LARGEST_VALUE = 4 << 20;

@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.pubsub.EventLetters;
 import io.dotkv.replication.api.Consistency;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,21 @@ final class RedisOptions {
                     "Level of Redis commands in database 0: one, two, quorum, all, local_quorum. With one, a node "
                             + "that is cut off goes on. Default: ${DEFAULT-VALUE}.")
     private Consistency level = Consistency.QUORUM;
+
+    @Option(
+            names = "--redis-keyspace-events",
+            paramLabel = "LETTERS",
+            description = "Keyspace notifications of this node, such as KEA, until a Redis client sets "
+                    + "notify-keyspace-events. Give it to all nodes. Default: none.")
+    private String keyspaceEvents = "";
+
+    String keyspaceEvents() {
+        try {
+            return EventLetters.canonical(keyspaceEvents);
+        } catch (IllegalArgumentException refused) {
+            throw new UsageException("--redis-keyspace-events: " + refused.getMessage());
+        }
+    }
 
     /** The settings that the options make, or a usage error. */
     Optional<NodeSettings.RedisChoice> settings(boolean runsReplication, SecurityOptions security) {

@@ -9,6 +9,8 @@ import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.pubsub.KeyspaceEvents;
+import io.dotkv.redis.pubsub.PubSubCommands;
 import io.dotkv.redis.script.ScriptCommands;
 import io.dotkv.redis.script.ScriptLimits;
 import io.dotkv.redis.session.Sessions;
@@ -67,14 +69,18 @@ final class RedisServices {
                 () -> Node.isServing(layers.replication()));
         ScriptCommands.addTo(
                 sessions.commands(), ScriptLimits.of(settings.memory().scriptBytes()));
-        ConnectionCommands.addTo(sessions.commands(), port, facts, parameters(facts));
+        new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(sessions.commands());
+        KeyspaceEvents events = new KeyspaceEvents(layers.bus());
+        databases.listen(events);
+        ConnectionCommands.addTo(sessions.commands(), port, facts, parameters(facts, events));
     }
 
     /** What is true of a node in the words of Redis. */
-    private List<ConfigParameter> parameters(NodeFacts facts) {
+    private List<ConfigParameter> parameters(NodeFacts facts, KeyspaceEvents events) {
         boolean isDurable = settings.storage().engine().isDurable();
         boolean isSynced = settings.storage().durability() == StorageSettings.Durability.SYNC;
         return List.of(
+                events,
                 ConfigParameter.fixed("appendonly", isDurable ? "yes" : "no"),
                 ConfigParameter.fixed("appendfsync", !isDurable ? "no" : isSynced ? "always" : "everysec"),
                 ConfigParameter.fixed("save", ""),

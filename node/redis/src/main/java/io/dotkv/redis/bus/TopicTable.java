@@ -1,5 +1,6 @@
 package io.dotkv.redis.bus;
 
+import io.dotkv.commands.Glob;
 import io.dotkv.proto.bus.v1.Space;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class TopicTable<V> {
             found.add(own);
         }
         patterns.forEach((pattern, value) -> {
-            if (pattern.name().equals(published.name())) {
+            if (Glob.matches(pattern.name(), published.name())) {
                 found.add(value);
             }
         });

@@ -162,6 +162,16 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 8;
     }
 
+    /** Of the heap: the subscriptions of Redis clients of all nodes, and messages that wait for other nodes. */
+    public long busBytes() {
+        return heap / 12;
+    }
+
+    /** Of the heap: messages for subscribers that the threads of their connections have not taken yet. */
+    public long inboxBytes() {
+        return heap / 64;
+    }
+
     /** Of the heap: calls and replies of one stream to a storage. */
     public long exchangeBytes() {
         return heap / 32;

@@ -1,0 +1,48 @@
+package io.dotkv.redis.pubsub;
+
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.redis.bus.Bus;
+import io.dotkv.storage.api.ExpiryListener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes {@code expired} for the keys of this node's storage. Of the replicas of an ordinary key, the first that is
+ * alive does. Any thread.
+ */
+public final class ExpiryEvents implements ExpiryListener {
+
+    private final KeyspaceEvents events;
+    private volatile @Nullable ClusterView view;
+
+    public ExpiryEvents(Bus bus) {
+        this.events = new KeyspaceEvents(bus);
+    }
+
+    /** Takes note of the members and the layout, each time they change. */
+    public void follow(ClusterView newest) {
+        view = newest;
+    }
+
+    @Override
+    public boolean wants(PartitionId partition) {
+        ClusterView now = view;
+        String letters = events.value();
+        if (now == null || !EventLetters.areOn(letters) || !EventLetters.has(letters, EventLetters.EXPIRED)) {
+            return false;
+        }
+        return now.agreement().stream()
+                .flatMap(agreed -> agreed.layout().readersOf(partition).stream())
+                .filter(node -> now.member(node).filter(Member::isLive).isPresent())
+                .findFirst()
+                .filter(now.self()::equals)
+                .isPresent();
+    }
+
+    @Override
+    public void expired(Bytes key, boolean isStrict) {
+        events.publish(isStrict ? 1 : 0, key, EventNames.EXPIRED);
+    }
+}

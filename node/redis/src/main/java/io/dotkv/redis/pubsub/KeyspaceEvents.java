@@ -1,0 +1,68 @@
+package io.dotkv.redis.pubsub;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.bus.Bus;
+import io.dotkv.redis.connection.ConfigParameter;
+import io.dotkv.redis.database.ChangeListener;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Publishes keyspace notifications, and is the parameter that switches them. Nothing waits for them: when the bus has
+ * no room they are dropped. Any thread.
+ */
+public record KeyspaceEvents(Bus bus) implements ChangeListener, ConfigParameter {
+
+    @Override
+    public void changed(int database, Command command, Executed executed, String origin) {
+        if (EventLetters.areOn(bus.eventLetters())) {
+            EventNames.of(command, executed.effect(), origin)
+                    .forEach(event -> publish(database, command.key().bytes(), event));
+        }
+    }
+
+    void publish(int database, Bytes key, EventNames.KeyEvent event) {
+        String letters = bus.eventLetters();
+        if (!EventLetters.has(letters, event.letter())) {
+            return;
+        }
+        Bytes name = Bytes.utf8(event.name());
+        if (EventLetters.has(letters, EventLetters.KEYSPACE)) {
+            var _ = bus.publish(Flavor.CHANNEL.topic(ChannelAccess.keyspace(database, key)), name);
+        }
+        if (EventLetters.has(letters, EventLetters.KEYEVENT)) {
+            var _ = bus.publish(Flavor.CHANNEL.topic(ChannelAccess.keyevent(database, name)), key);
+        }
+    }
+
+    @Override
+    public String name() {
+        return "notify-keyspace-events";
+    }
+
+    @Override
+    public String value() {
+        return bus.eventLetters();
+    }
+
+    @Override
+    public CompletionStage<Reply> set(Session session, String value) {
+        String letters;
+        try {
+            letters = EventLetters.canonical(value);
+        } catch (IllegalArgumentException refused) {
+            throw new CommandException(
+                    "ERR CONFIG SET failed (possibly related to argument '" + name() + "') - " + refused.getMessage());
+        }
+        return PubSubCommands.allowed(
+                session,
+                List.of(Access.Role.ADMIN.anywhere()),
+                () -> bus.setEventLetters(letters).thenApply(_ -> Reply.OK));
+    }
+}

@@ -1,0 +1,162 @@
+package io.dotkv.redis.pubsub;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Glob;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.bus.Bus;
+import io.dotkv.redis.bus.Topic;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.Result;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The commands that subscribe, publish, and tell who listens. Each passes the client API before it acts. */
+public final class PubSubCommands {
+
+    private static final Flag[] SUBSCRIBING = {Flag.WHILE_SUBSCRIBED, Flag.NO_MULTI, Flag.NO_SCRIPT};
+    private static final List<String> HELP = List.of(
+            "PUBSUB <subcommand> [<arg> ...]. All count the whole cluster. Subcommands are:",
+            "CHANNELS [<pattern>]",
+            "NUMPAT",
+            "NUMSUB [<channel> ...]",
+            "SHARDCHANNELS [<pattern>]",
+            "SHARDNUMSUB [<channel> ...]",
+            "HELP");
+
+    private final Bus bus;
+    private final ByteBudget inboxes;
+
+    /** @param inboxBytes the memory for messages that the threads of their connections have not taken yet */
+    public PubSubCommands(Bus bus, long inboxBytes) {
+        this.bus = bus;
+        this.inboxes = new ByteBudget(inboxBytes);
+    }
+
+    public void addTo(CommandTable table) {
+        for (Flavor flavor : Flavor.values()) {
+            table.add(CommandSpec.local(
+                    flavor.subscribe,
+                    -2,
+                    (session, request) -> subscribe(session, flavor, after(1, request)),
+                    SUBSCRIBING));
+            table.add(CommandSpec.local(
+                    flavor.unsubscribe,
+                    -1,
+                    (session, request) -> subscriberOf(session).unsubscribe(flavor, after(1, request)),
+                    SUBSCRIBING));
+        }
+        table.add(CommandSpec.local(
+                "publish", 3, (session, request) -> publish(session, Flavor.CHANNEL, request), Flag.EFFECT));
+        table.add(CommandSpec.local(
+                "spublish", 3, (session, request) -> publish(session, Flavor.SHARD, request), Flag.EFFECT));
+        table.add(CommandSpec.local("pubsub", -2, this::inspect));
+    }
+
+    private static List<Bytes> after(int words, Request request) {
+        return request.words().subList(words, request.words().size());
+    }
+
+    private Subscriber subscriberOf(Session session) {
+        return session.state(Subscriber.class, () -> new Subscriber(session, bus, inboxes));
+    }
+
+    /** Runs an action on the session's scheduler if its user has the access, and is within the quota. */
+    static CompletionStage<Reply> allowed(
+            Session session, List<Access> access, Supplier<CompletionStage<Reply>> action) {
+        return session.execute(new Operation.Authorize(access))
+                .thenCompose(result -> result instanceof Result.Failed<Boolean> failed
+                        ? CompletableFuture.completedFuture(Errors.of(failed))
+                        : action.get());
+    }
+
+    private CompletionStage<Reply> subscribe(Session session, Flavor flavor, List<Bytes> names) {
+        List<Topic> topics = names.stream().map(flavor::topic).toList();
+        return allowed(
+                session,
+                names.stream().map(flavor::toListen).toList(),
+                () -> subscriberOf(session).subscribe(flavor, topics));
+    }
+
+    private CompletionStage<Reply> publish(Session session, Flavor flavor, Request request) {
+        Topic topic = flavor.topic(request.words().get(1));
+        Bytes payload = request.words().get(2);
+        if (payload.length() > Bus.MAX_PAYLOAD_BYTES) {
+            throw new CommandException("ERR a message has at most " + Bus.MAX_PAYLOAD_BYTES + " bytes");
+        }
+        return allowed(session, List.of(Access.Role.WRITE.on(topic.name())), () -> {
+            Bus.Published published = bus.publish(topic, payload);
+            if (published == null) {
+                throw new CommandException(
+                        Errors.NOT_APPLIED + " Too many messages wait for other nodes. (OVERLOADED)");
+            }
+            return published.room().thenApply(_ -> Reply.of(published.receivers()));
+        });
+    }
+
+    private CompletionStage<Reply> inspect(Session session, Request request) {
+        String name = Argument.option(request.words().get(1));
+        List<Bytes> words = after(2, request);
+        Flavor flavor = name.startsWith("shard") ? Flavor.SHARD : Flavor.CHANNEL;
+        List<Access> any = List.of(Access.Role.READ.anywhere());
+        return switch (name) {
+            case "channels", "shardchannels" -> {
+                requireAtMost(1, name, words);
+                yield answered(session, any, () -> channels(session.context().caller(), flavor, words));
+            }
+            case "numsub", "shardnumsub" ->
+                answered(session, words.stream().map(flavor::toListen).toList(), () -> counts(flavor, words));
+            case "numpat" -> {
+                requireAtMost(0, name, words);
+                yield answered(
+                        session,
+                        any,
+                        () -> Reply.of(bus.names(Flavor.PATTERN.space).count()));
+            }
+            case "help" ->
+                CompletableFuture.completedFuture(
+                        Reply.array(HELP.stream().<Reply>map(Reply.Status::new).toList()));
+            default ->
+                throw new CommandException("ERR unknown subcommand '"
+                        + Argument.shown(request.words().get(1)) + "'. Try PUBSUB HELP.");
+        };
+    }
+
+    private static void requireAtMost(int count, String subcommand, List<Bytes> words) {
+        if (words.size() > count) {
+            throw CommandException.arity("pubsub|" + subcommand);
+        }
+    }
+
+    private static CompletionStage<Reply> answered(Session session, List<Access> access, Supplier<Reply> answer) {
+        return allowed(session, access, () -> CompletableFuture.completedFuture(answer.get()));
+    }
+
+    private Reply channels(Principal caller, Flavor flavor, List<Bytes> patterns) {
+        patterns.forEach(Flavor.PATTERN::topic);
+        return Reply.array(bus.names(flavor.space)
+                .filter(name -> patterns.stream().allMatch(pattern -> Glob.matches(pattern, name)))
+                .filter(name -> caller.has(flavor.toListen(name)))
+                .map(Reply::of)
+                .toList());
+    }
+
+    private Reply counts(Flavor flavor, List<Bytes> names) {
+        return Reply.array(names.stream()
+                .flatMap(name -> Stream.of(Reply.of(name), Reply.of(bus.count(flavor.topic(name)))))
+                .toList());
+    }
+}

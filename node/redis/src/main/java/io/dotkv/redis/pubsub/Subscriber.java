@@ -1,0 +1,127 @@
+package io.dotkv.redis.pubsub;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.bus.Bus;
+import io.dotkv.redis.bus.Topic;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.session.Session;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscriptions of one connection. A change is confirmed when the other nodes know of it. So the client gets all
+ * that {@code PUBLISH} has counted for it, after the confirmation of the subscription and before that of its end.
+ *
+ * <p>On the session's scheduler.
+ */
+final class Subscriber {
+
+    private final Session session;
+    private final Bus bus;
+    private final Inbox inbox;
+    private final Map<Flavor, Map<Bytes, Bus.Listening>> subscriptions = new EnumMap<>(Flavor.class);
+
+    Subscriber(Session session, Bus bus, ByteBudget inboxes) {
+        this.session = session;
+        this.bus = bus;
+        this.inbox = new Inbox(session, inboxes, this::receive);
+        session.onReset(this::reset);
+    }
+
+    private Map<Bytes, Bus.Listening> of(Flavor flavor) {
+        return subscriptions.computeIfAbsent(flavor, _ -> new LinkedHashMap<>());
+    }
+
+    /** To all of the topics, or to none. */
+    CompletionStage<Reply> subscribe(Flavor flavor, List<Topic> topics) {
+        Map<Bytes, Bus.Listening> own = of(flavor);
+        List<Bytes> added = new ArrayList<>();
+        List<Reply> confirmations = new ArrayList<>();
+        for (Topic topic : topics) {
+            Bytes name = topic.name();
+            if (!own.containsKey(name) && !session.isClosed()) {
+                Bus.Listening listening = bus.subscribe(
+                        topic, (channel, payload) -> inbox.add(new Inbox.Delivery(flavor, name, channel, payload)));
+                if (listening == null) {
+                    added.forEach(each -> end(flavor, each));
+                    throw new CommandException(
+                            Errors.NOT_APPLIED + " The node has no room for more subscriptions. (OVERLOADED)");
+                }
+                own.put(name, listening);
+                added.add(name);
+            }
+            confirmations.add(confirmation(flavor.subscribe, flavor, name));
+        }
+        inbox.hold();
+        return whenSettled(() -> {
+            confirmations.forEach(session::push);
+            inbox.release();
+        });
+    }
+
+    /** @param named all of the flavor, if there are none */
+    CompletionStage<Reply> unsubscribe(Flavor flavor, List<Bytes> named) {
+        List<Bytes> names = named.isEmpty() ? List.copyOf(of(flavor).keySet()) : named;
+        names.stream().map(of(flavor)::get).filter(Objects::nonNull).forEach(Bus.Listening::withdraw);
+        return whenSettled(() -> {
+            inbox.deliver();
+            for (Bytes name : names) {
+                end(flavor, name);
+                session.push(confirmation(flavor.unsubscribe, flavor, name));
+            }
+            if (names.isEmpty()) {
+                session.push(confirmation(flavor.unsubscribe, flavor, null));
+            }
+        });
+    }
+
+    private CompletionStage<Reply> whenSettled(Runnable confirm) {
+        return bus.settled()
+                .thenApplyAsync(
+                        _ -> {
+                            confirm.run();
+                            session.subscribed(subscriptions.values().stream().anyMatch(own -> !own.isEmpty()));
+                            return Session.NO_REPLY;
+                        },
+                        session.scheduler()::execute);
+    }
+
+    private Reply confirmation(String command, Flavor flavor, @Nullable Bytes name) {
+        int count = flavor == Flavor.SHARD
+                ? of(flavor).size()
+                : of(Flavor.CHANNEL).size() + of(Flavor.PATTERN).size();
+        return new Reply.Items(Reply.Shape.PUSH, List.of(Reply.text(command), Reply.of(name), Reply.of(count)));
+    }
+
+    private void end(Flavor flavor, Bytes name) {
+        Bus.Listening listening = of(flavor).remove(name);
+        if (listening != null) {
+            listening.close();
+        }
+    }
+
+    /** The roles are those of the moment: they may have changed since the subscription began. */
+    private void receive(Inbox.Delivery message) {
+        if (of(message.flavor()).containsKey(message.subscribed())
+                && session.isAuthenticated()
+                && session.context().caller().has(ChannelAccess.toReceive(message.channel(), message.payload()))) {
+            session.push(message.flavor().message(message.subscribed(), message.channel(), message.payload()));
+        }
+    }
+
+    private void reset() {
+        subscriptions.values().forEach(own -> own.values().forEach(Bus.Listening::close));
+        subscriptions.clear();
+        session.subscribed(false);
+        inbox.deliver();
+    }
+}
