@@ -5,6 +5,8 @@ public final class Allowance {
 
     public static final int MAX_ITEMS = 250_000;
     public static final int MAX_BYTES = 16 << 20;
+    public static final String REPLY_TOO_LARGE =
+            "ERR the reply would have more than 250000 items or 16 MiB: read it in pages";
 
     private final String error;
     private long items;
@@ -15,7 +17,7 @@ public final class Allowance {
     }
 
     public static Allowance ofReply() {
-        return new Allowance("ERR the reply would have more than 250000 items or 16 MiB: read it in pages");
+        return new Allowance(REPLY_TOO_LARGE);
     }
 
     public static Allowance ofChange() {

@@ -9,27 +9,77 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The internal verbs that read and write a key of any kind in parts. A kind is the name of a {@link Kind}. An element
  * is three words: name, rank and value. A string is one element with only a value.
  *
  * <pre>
- * .describe                                kind or nil, size or length, expiry
- * .page KIND CURSOR COUNT [REV]            next cursor, size, expiry, elements. The first and last cursor are empty
+ * .describe [KIND]                         kind or nil, size or length, expiry
+ * .page KIND CURSOR COUNT [option...]      next cursor, size, expiry, elements. The first and last cursor are empty
+ * .pop KIND COUNT [REV]                    the elements of a first page, which it removes
  * .load KIND REPLACE EXPIRY element...     the new size. REPLACE is 0 or 1; EXPIRY is a time, 0 for none, -1 to keep it
  * </pre>
+ *
+ * <p>The options are for sorted sets and lists: {@code REV}, {@code SKIP} with a number of elements, and {@code FROM}
+ * and {@code TO} with the bounds of a {@link Range}.
  */
 final class TransferVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb(".describe", 2, READ, TransferVerbs::describe),
+            new Verb(".describe", -2, READ, TransferVerbs::describe),
             new Verb(".page", -5, READ, TransferVerbs::page),
+            new Verb(".pop", -4, Verb.Effect.READ_WRITE, TransferVerbs::pop),
             new Verb(".load", -5, WRITE, TransferVerbs::load));
 
-    private record Part(List<Element> elements, Bytes next) {}
+    private record Part(List<Element> elements, Bytes next) {
+
+        Reply triples() {
+            return Reply.array(elements.stream()
+                    .flatMap(element -> Stream.of(element.name(), element.rank(), element.value()))
+                    .map(Reply::of)
+                    .toList());
+        }
+    }
+
+    private record Walk(Bytes from, @Nullable Bytes to, boolean isReverse, long skipped) {
+
+        static Walk parse(List<Bytes> options) {
+            Bytes from = Bytes.EMPTY;
+            Bytes to = null;
+            boolean isReverse = false;
+            long skipped = 0;
+            for (Iterator<Bytes> words = options.iterator(); words.hasNext(); ) {
+                switch (Argument.option(words.next())) {
+                    case "from" -> from = Argument.next(words);
+                    case "to" -> to = Argument.next(words);
+                    case "rev" -> isReverse = true;
+                    case "skip" -> skipped = Argument.count(Argument.next(words));
+                    default -> throw CommandException.syntax();
+                }
+            }
+            return new Walk(from, to, isReverse, skipped);
+        }
+
+        /** A cursor takes the place of the bound at which the walk began. */
+        Walk after(Bytes cursor) {
+            if (cursor.isEmpty()) {
+                return this;
+            }
+            return isReverse
+                    ? new Walk(from, cursor, true, skipped)
+                    : new Walk(Range.above(cursor), to, false, skipped);
+        }
+
+        Iterable<Element> over(SlotElements elements) {
+            boolean isEmpty = (to != null && from.compareTo(to) >= 0) || (skipped > 0 && skipped >= elements.size());
+            return isEmpty ? List.of() : elements.walk(new Range(from, to), isReverse, skipped);
+        }
+    }
 
     private TransferVerbs() {}
 
@@ -49,9 +99,9 @@ final class TransferVerbs {
     }
 
     private static Reply describe(List<Bytes> words, Slot slot) {
-        Kind kind = slot.state().kind();
+        Kind kind = words.isEmpty() ? slot.state().kind() : kindOf(words.getFirst());
         return Reply.array(
-                kind == null
+                kind == null || !slot.holds(kind)
                         ? List.of(Reply.NIL, Reply.of(0), Reply.of(0))
                         : List.of(
                                 Reply.text(kind.name()),
@@ -61,11 +111,8 @@ final class TransferVerbs {
 
     private static Reply page(List<Bytes> words, Slot slot) {
         Kind kind = kindOf(words.get(0));
-        long count = Math.min(HashOrderPage.MAX_COUNT, Argument.integer(words.get(2), 1, Argument.NOT_AN_INTEGER));
-        boolean isReverse = words.size() == 4 && Argument.option(words.get(3)).equals("rev");
-        if (words.size() > 3 && !isReverse) {
-            throw CommandException.syntax();
-        }
+        long count = countOf(words.get(2));
+        Walk walk = Walk.parse(words.subList(3, words.size()));
         Part part = switch (kind) {
             case STRING ->
                 new Part(
@@ -75,14 +122,25 @@ final class TransferVerbs {
                                 : List.of(),
                         Bytes.EMPTY);
             case SET, HASH -> byHash(new SlotElements(slot, kind), words.get(1), count);
-            case SORTED_SET, LIST -> inOrder(new SlotElements(slot, kind), words.get(1), count, isReverse);
+            case SORTED_SET, LIST -> inOrder(new SlotElements(slot, kind), walk.after(words.get(1)), count);
         };
-        List<Reply> items = part.elements().stream()
-                .flatMap(element -> Stream.of(element.name(), element.rank(), element.value()))
-                .map(Reply::of)
-                .toList();
         return Reply.array(List.of(
-                Reply.of(part.next()), sizeOf(kind, slot), Reply.of(slot.state().expiresMillis()), Reply.array(items)));
+                Reply.of(part.next()), sizeOf(kind, slot), Reply.of(slot.state().expiresMillis()), part.triples()));
+    }
+
+    private static Reply pop(List<Bytes> words, Slot slot) {
+        Kind kind = kindOf(words.get(0));
+        if (!kind.isOrdered()) {
+            throw CommandException.syntax();
+        }
+        SlotElements elements = new SlotElements(slot, kind);
+        Part part = inOrder(elements, Walk.parse(words.subList(2, words.size())), countOf(words.get(1)));
+        part.elements().forEach(elements::remove);
+        return part.triples();
+    }
+
+    private static long countOf(Bytes word) {
+        return Math.min(HashOrderPage.MAX_COUNT, Argument.integer(word, 1, Argument.NOT_AN_INTEGER));
     }
 
     private static Part byHash(SlotElements elements, Bytes cursor, long count) {
@@ -92,11 +150,10 @@ final class TransferVerbs {
     }
 
     /** The cursor is the order of the last element that was read. */
-    private static Part inOrder(SlotElements elements, Bytes cursor, long count, boolean isReverse) {
-        Range rest = isReverse ? new Range(Bytes.EMPTY, cursor) : new Range(Range.above(cursor), null);
+    private static Part inOrder(SlotElements elements, Walk walk, long count) {
         List<Element> read = new ArrayList<>();
         long bytes = 0;
-        for (Element element : elements.walk(cursor.isEmpty() ? Range.ALL : rest, isReverse, 0)) {
+        for (Element element : walk.over(elements)) {
             if (read.size() == count || bytes > HashOrderPage.BYTES) {
                 return new Part(read, read.getLast().order());
             }

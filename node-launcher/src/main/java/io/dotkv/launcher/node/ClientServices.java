@@ -5,6 +5,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.backup.grpc.BackupGrpcService;
+import io.dotkv.replication.collection.grpc.CollectionGrpcService;
 import io.dotkv.replication.feed.grpc.FeedGrpcService;
 import io.dotkv.replication.grpc.CoordinatorHeader;
 import io.dotkv.replication.grpc.LayoutHeader;
@@ -50,12 +51,15 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
         Pipelines pipelines = new Pipelines(rpcs, answers, ports.loops()::current);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
+        RequestIds requestIds = new RequestIds(ports.random());
+        LayoutHeader layout = new LayoutHeader(local::layoutVersion);
         List<LayerService> services = List.of(
                 LayerService.of(
-                        new ReplicationGrpcService(pipelines, new RequestIds(ports.random())),
+                        new ReplicationGrpcService(pipelines, requestIds),
                         self,
-                        new LayoutHeader(local::layoutVersion),
+                        layout,
                         new CoordinatorHeader(settings.name().name(), clock, ports.scheduler())),
+                LayerService.of(new CollectionGrpcService(rpcs, requestIds), self, layout),
                 LayerService.of(new StrictGrpcService(pipelines), self),
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),

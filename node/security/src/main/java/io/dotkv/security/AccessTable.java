@@ -11,6 +11,7 @@ import static io.dotkv.security.AccessLevel.WRITE;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.bus.v1.BusServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
@@ -49,6 +50,7 @@ final class AccessTable {
                 io.grpc.reflection.v1.ServerReflectionGrpc.getServerReflectionInfoMethod(),
                 io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServerReflectionInfoMethod());
         clients();
+        collections();
         storage();
         gossip();
         cluster();
@@ -106,6 +108,23 @@ final class AccessTable {
                 FeedServiceGrpc.getReadAtMethod(),
                 FeedServiceGrpc.getCommitMethod());
         allow(WRITE, FeedServiceGrpc.getDeleteGroupMethod());
+    }
+
+    private void collections() {
+        allow(
+                READ,
+                CollectionServiceGrpc.getGetMethod(),
+                CollectionServiceGrpc.getRankMethod(),
+                CollectionServiceGrpc.getScanMethod(),
+                CollectionServiceGrpc.getDescribeMethod());
+        allow(
+                WRITE,
+                CollectionServiceGrpc.getAddMethod(),
+                CollectionServiceGrpc.getRemoveMethod(),
+                CollectionServiceGrpc.getIncrementMethod(),
+                CollectionServiceGrpc.getPopMethod(),
+                CollectionServiceGrpc.getExpireMethod(),
+                CollectionServiceGrpc.getDeleteMethod());
     }
 
     private void storage() {

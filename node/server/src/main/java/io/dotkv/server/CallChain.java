@@ -2,6 +2,7 @@ package io.dotkv.server;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallChain {
     private static final Set<String> FOR_CLIENTS = Set.of(
             ReplicationServiceGrpc.SERVICE_NAME,
+            CollectionServiceGrpc.SERVICE_NAME,
             StrictServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME,
             BackupServiceGrpc.SERVICE_NAME,

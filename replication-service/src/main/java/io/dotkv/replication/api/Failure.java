@@ -43,6 +43,7 @@ public record Failure(Reason reason, String message, Detail detail) {
                     LEASE_NOT_FOUND,
                     NO_HISTORY,
                     UNKNOWN_TYPE,
+                    WRONG_KIND,
                     NO_CLUSTER,
                     LEVEL_IMPOSSIBLE,
                     ANSWER_TOO_LARGE,
@@ -137,6 +138,8 @@ public record Failure(Reason reason, String message, Detail detail) {
         FOREIGN_GROUP,
         /** The key holds data of a type that this version does not know. */
         UNKNOWN_TYPE,
+        /** The key holds another kind than the collection that is asked for. */
+        WRONG_KIND,
         /** No cluster has formed yet. */
         NO_CLUSTER,
         /** The level asks for more replicas than the partition has. */

@@ -9,8 +9,15 @@ import io.dotkv.replication.grpc.codec.StatusTable;
  * A request as an operation, with the way from its result to the response.
  *
  * @param tellsOutcome whether a failure says if it may have been applied
+ * @param requestId as the client knows it
  */
-public record Decoded<R, T>(Operation<R> operation, Encode<Result<R>, Result<T>> encode, boolean tellsOutcome) {
+public record Decoded<R, T>(
+        Operation<R> operation, Encode<Result<R>, Result<T>> encode, boolean tellsOutcome, String requestId) {
+
+    /** With the request id of the operation. */
+    public Decoded(Operation<R> operation, Encode<Result<R>, Result<T>> encode, boolean tellsOutcome) {
+        this(operation, encode, tellsOutcome, operation.requestId());
+    }
 
     /** Writes a value as a message, unless the client cannot take it. */
     @FunctionalInterface
@@ -36,6 +43,6 @@ public record Decoded<R, T>(Operation<R> operation, Encode<Result<R>, Result<T>>
 
     /** How the client is told of a failure. */
     public com.google.rpc.Status status(Result.Failed<?> failed) {
-        return tellsOutcome ? StatusTable.ofWrite(failed, operation.requestId()) : StatusTable.of(failed);
+        return tellsOutcome ? StatusTable.ofWrite(failed, requestId) : StatusTable.of(failed);
     }
 }

@@ -24,12 +24,14 @@ import io.dotkv.proto.collection.v1.IncrementRequest;
 import io.dotkv.proto.collection.v1.IncrementResponse;
 import io.dotkv.proto.collection.v1.Kind;
 import io.dotkv.proto.collection.v1.PopRequest;
+import io.dotkv.proto.collection.v1.PopResponse;
 import io.dotkv.proto.collection.v1.RankRequest;
 import io.dotkv.proto.collection.v1.RemoveRequest;
 import io.dotkv.proto.collection.v1.RemoveResponse;
 import io.dotkv.proto.collection.v1.ScanResponse;
 import io.dotkv.proto.replication.v1.Form;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
@@ -84,12 +86,20 @@ record CollectionCalls(
                 .setKind(kind)
                 .setCount(count)
                 .setBack(isBack)
+                .setRequestId(KeySettings.requestId(requestId))
                 .setForm(Form.RAW)
                 .setConsistency(level);
+        // A replica that has missed the first attempt would pop again, and hide that elements were lost.
+        Call<PopRequest, PopResponse> once = new Call<>(
+                CollectionServiceGrpc.getPopMethod(),
+                request.build(),
+                Call.Effect.UNREPEATABLE,
+                request.getRequestId(),
+                key,
+                Duration.ZERO,
+                false);
         return Stages.map(
-                write(
-                        CollectionServiceGrpc.getPopMethod(),
-                        id -> request.setRequestId(id).build()),
+                caller.call(once),
                 answer -> answer.getElementsList().stream().map(decode).toList());
     }
 

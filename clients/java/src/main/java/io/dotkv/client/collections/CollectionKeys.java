@@ -19,7 +19,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>A handle keeps nothing, and making one calls nobody. A collection exists while it has elements, and a missing one
- * reads as empty. Each call is atomic, and takes 1 to 1,000 elements. The retries of a change are one write.
+ * reads as empty. Each call is atomic, and takes 1 to 1,000 elements. The retries of a change are one write. A pop is
+ * not retried after an unknown outcome.
  *
  * <p>Every call blocks, and can throw a {@link io.dotkv.client.call.DotKvException}, or the {@link
  * IllegalArgumentException} of a codec. A key that holds something else is refused with the reason {@code WRONG_KIND}.

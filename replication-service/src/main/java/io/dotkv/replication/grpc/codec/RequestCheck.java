@@ -101,7 +101,7 @@ public final class RequestCheck {
         return first(Key.MAX_BYTES, given);
     }
 
-    Consistency level(io.dotkv.proto.replication.v1.Consistency level) {
+    public Consistency level(io.dotkv.proto.replication.v1.Consistency level) {
         Optional<Consistency> known = ConsistencyCodec.decode(level);
         if (known.isEmpty()) {
             wrong("consistency", "is none of ONE, TWO, QUORUM and ALL");
@@ -109,7 +109,7 @@ public final class RequestCheck {
         return known.orElse(Consistency.ALL);
     }
 
-    void form(Form form) {
+    public void form(Form form) {
         if (form == Form.UNRECOGNIZED) {
             wrong("form", "is neither TEXT nor RAW");
         }

@@ -34,7 +34,8 @@ public final class TimeCodec {
     }
 
     /** When a write expires that has one of these fields; 0 if it has none. */
-    static long expiry(@Nullable Duration ttl, @Nullable Timestamp at, LongSupplier wallMillis, RequestCheck check) {
+    public static long expiry(
+            @Nullable Duration ttl, @Nullable Timestamp at, LongSupplier wallMillis, RequestCheck check) {
         if (ttl != null && at != null) {
             check.wrong("ttl", "cannot be set together with expires_at");
         }

@@ -1,0 +1,40 @@
+package io.dotkv.replication.collection.grpc;
+
+import com.google.protobuf.Message;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
+import io.dotkv.replication.grpc.Decoded;
+import io.dotkv.replication.grpc.Rpcs;
+import io.dotkv.replication.grpc.codec.RequestIds;
+import io.grpc.BindableService;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import java.util.function.BiFunction;
+
+/** Offers sets, hashes, sorted sets and lists over gRPC. */
+public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds) implements BindableService {
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        CollectionWrites writes = new CollectionWrites(rpcs.settings().maxValueBytes(), rpcs.clock());
+        return ServerServiceDefinition.builder(CollectionServiceGrpc.getServiceDescriptor())
+                .addMethod(CollectionServiceGrpc.getAddMethod(), unary(writes::add))
+                .addMethod(CollectionServiceGrpc.getRemoveMethod(), unary(writes::remove))
+                .addMethod(CollectionServiceGrpc.getIncrementMethod(), unary(writes::increment))
+                .addMethod(CollectionServiceGrpc.getPopMethod(), unary(writes::pop))
+                .addMethod(CollectionServiceGrpc.getExpireMethod(), unary(writes::expire))
+                .addMethod(
+                        CollectionServiceGrpc.getDeleteMethod(),
+                        unary((_, request) -> CollectionWrites.delete(request)))
+                .addMethod(CollectionServiceGrpc.getGetMethod(), unary(CollectionReads::get))
+                .addMethod(CollectionServiceGrpc.getRankMethod(), unary(CollectionReads::rank))
+                .addMethod(CollectionServiceGrpc.getScanMethod(), unary(CollectionReads::scan))
+                .addMethod(CollectionServiceGrpc.getDescribeMethod(), unary(CollectionReads::describe))
+                .build();
+    }
+
+    private <Q extends Message, T> ServerCallHandler<Q, T> unary(
+            BiFunction<Q, CollectionRequest, Decoded<?, T>> decode) {
+        return rpcs.unary((message, deadlineNanos) ->
+                decode.apply(message, new CollectionRequest(message, requestIds, deadlineNanos)));
+    }
+}

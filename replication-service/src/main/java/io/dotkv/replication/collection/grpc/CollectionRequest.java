@@ -1,0 +1,196 @@
+package io.dotkv.replication.collection.grpc;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.proto.collection.v1.Kind;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.grpc.Decoded;
+import io.dotkv.replication.grpc.codec.FailureException;
+import io.dotkv.replication.grpc.codec.RequestCheck;
+import io.dotkv.replication.grpc.codec.RequestIds;
+import io.dotkv.replication.route.KeyText;
+import io.dotkv.wire.AlgebraCodec;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request on its way to a command. It checks the fields that requests share, which have the same names in all of
+ * them. One thread.
+ */
+final class CollectionRequest {
+
+    static final int MAX_ELEMENTS = 1_000;
+
+    final RequestCheck check = new RequestCheck("The request");
+    final Key key;
+    private final Message message;
+    private final Consistency level;
+    private final boolean isNamed;
+    private final String id;
+    private final long deadlineNanos;
+
+    CollectionRequest(Message message, RequestIds ids, long deadlineNanos) {
+        this.message = message;
+        this.deadlineNanos = deadlineNanos;
+        this.key = check.key(field("key") instanceof String text ? ByteString.copyFromUtf8(text) : null, (ByteString)
+                field("raw_key"));
+        if (key.bytes().length() > Key.MAX_STRICT_BYTES) {
+            check.wrong("key", "of a collection has up to " + Key.MAX_STRICT_BYTES + " bytes");
+        }
+        this.level = check.level(levelOf(field("consistency")));
+        String given = (String) field("request_id");
+        this.isNamed = given != null;
+        this.id = given == null ? ids.get() : check.requestId(given);
+    }
+
+    private @Nullable Object field(String name) {
+        FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
+        return field != null && message.hasField(field) ? message.getField(field) : null;
+    }
+
+    private static io.dotkv.proto.replication.v1.Consistency levelOf(@Nullable Object value) {
+        return Objects.requireNonNullElse(
+                io.dotkv.proto.replication.v1.Consistency.forNumber(
+                        value instanceof EnumValueDescriptor given ? given.getNumber() : 0),
+                io.dotkv.proto.replication.v1.Consistency.UNRECOGNIZED);
+    }
+
+    /** The request id, given or made. */
+    String id() {
+        return id;
+    }
+
+    /** The kind if it is one of those allowed, and otherwise the first of them. */
+    Kind kind(Kind given, Kind... allowed) {
+        if (List.of(allowed).contains(given)) {
+            return given;
+        }
+        check.wrong("kind", "must be one of " + Arrays.toString(allowed));
+        return allowed[0];
+    }
+
+    /** The one member that it names. */
+    Bytes member() {
+        if (field("member") instanceof String text) {
+            return Bytes.utf8(text);
+        }
+        if (field("raw_member") instanceof ByteString raw) {
+            return AlgebraCodec.decode(raw);
+        }
+        check.wrong("member", "is missing: set member, or raw_member for bytes");
+        return Bytes.EMPTY;
+    }
+
+    List<Bytes> members(List<ByteString> texts, List<ByteString> raw) {
+        count("members", texts.size() + raw.size());
+        return Stream.concat(texts.stream(), raw.stream())
+                .limit(MAX_ELEMENTS)
+                .map(AlgebraCodec::decode)
+                .toList();
+    }
+
+    void count(String field, int elements) {
+        if (elements < 1 || elements > MAX_ELEMENTS) {
+            check.wrong(field, "has 1 to " + MAX_ELEMENTS + " entries, not " + elements);
+        }
+    }
+
+    /** Refuses a field that is set, although the kind has no use for it. */
+    void refuse(boolean isSet, String field, Kind kind) {
+        if (isSet) {
+            check.wrong(field, "does not apply to the kind " + kind);
+        }
+    }
+
+    /** Whether a field is set, which it must be exactly if the kind needs it. */
+    boolean has(String field, boolean isSet, boolean isNeeded, Kind kind) {
+        refuse(isSet && !isNeeded, field, kind);
+        if (isNeeded && !isSet) {
+            check.wrong(field, "is missing, and the kind " + kind + " needs it");
+        }
+        return isSet;
+    }
+
+    double score(String field, double score) {
+        if (Double.isNaN(score)) {
+            check.wrong(field, "is NaN, which is no score");
+            return 0;
+        }
+        return score;
+    }
+
+    /** The request as a command whose reply is no error when it is encoded. */
+    <T> Decoded<?, T> run(String verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
+        Command command = new Command(Verbs.named(verb), key, arguments);
+        RunCommands run = new RunCommands(List.of(command), level, idOf(verb), 0, isNamed, deadlineNanos);
+        return new Decoded<>(
+                check.passed(run),
+                result -> switch (result.flatMap(List::getFirst)) {
+                    case Result.Done<Executed>(Executed done) ->
+                        new Result.Done<>(encode.encode(succeeded(done.reply())));
+                    case Result.Failed<Executed> failed -> failed.retyped();
+                },
+                command.verb().writes(),
+                id);
+    }
+
+    /** A read that fails for a reason of its own. */
+    <T> Decoded<?, T> refused(Failure failure) {
+        return Decoded.<T, T>read(
+                check.passed(new Operation.Invalid<>(failure, List.of(Access.Role.READ.on(key.bytes())))),
+                value -> value);
+    }
+
+    /** An id that a client uses again for another key or verb names another command. */
+    private CommandId idOf(String verb) {
+        ByteBuffer digest = ByteBuffer.wrap(Hashing.sha256()
+                .hashBytes(
+                        Bytes.utf8(verb + "\n" + id + "\n").concat(key.bytes()).array())
+                .asBytes());
+        return new CommandId(digest.getLong(), digest.getLong());
+    }
+
+    private Reply succeeded(Reply reply) throws FailureException {
+        if (!(reply instanceof Reply.Failed failed)) {
+            return reply;
+        }
+        String error = failed.text();
+        String refusal = "The request for key " + KeyText.of(key) + " was refused and nothing was done: ";
+        throw new FailureException(
+                switch (error) {
+                    case CommandException.WRONG_TYPE ->
+                        new Failure(
+                                Failure.Reason.WRONG_KIND,
+                                refusal + "it holds another kind. Describe it, or use another key.");
+                    case Allowance.REPLY_TOO_LARGE ->
+                        new Failure(
+                                Failure.Reason.ANSWER_TOO_LARGE,
+                                refusal + "the answer has more than 16 MiB. Ask for less.");
+                    default ->
+                        new Failure(
+                                Failure.Reason.CHANGE_IMPOSSIBLE,
+                                refusal + error.substring(error.indexOf(' ') + 1) + ".");
+                });
+    }
+}

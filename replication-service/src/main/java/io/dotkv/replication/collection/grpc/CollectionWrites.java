@@ -1,0 +1,160 @@
+package io.dotkv.replication.collection.grpc;
+
+import static io.dotkv.kernel.collections.Element.MAX_NAME_BYTES;
+import static io.dotkv.kernel.collections.Element.MAX_SORTED_NAME_BYTES;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Doubles;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.proto.collection.v1.AddRequest;
+import io.dotkv.proto.collection.v1.AddResponse;
+import io.dotkv.proto.collection.v1.DeleteResponse;
+import io.dotkv.proto.collection.v1.Element;
+import io.dotkv.proto.collection.v1.ExpireRequest;
+import io.dotkv.proto.collection.v1.ExpireResponse;
+import io.dotkv.proto.collection.v1.IncrementRequest;
+import io.dotkv.proto.collection.v1.IncrementResponse;
+import io.dotkv.proto.collection.v1.Kind;
+import io.dotkv.proto.collection.v1.PopRequest;
+import io.dotkv.proto.collection.v1.PopResponse;
+import io.dotkv.proto.collection.v1.RemoveRequest;
+import io.dotkv.proto.collection.v1.RemoveResponse;
+import io.dotkv.proto.replication.v1.Form;
+import io.dotkv.replication.grpc.Decoded;
+import io.dotkv.replication.grpc.codec.TimeCodec;
+import io.dotkv.wire.AlgebraCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The commands for the rpcs that change a collection. */
+record CollectionWrites(int maxValueBytes, Clock clock) {
+
+    Decoded<?, AddResponse> add(AddRequest add, CollectionRequest request) {
+        Kind kind = request.kind(add.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST);
+        int count = add.getElementsCount();
+        request.count("elements", count);
+        request.refuse(add.getFront() && kind != Kind.LIST, "front", kind);
+        List<Bytes> words = new ArrayList<>();
+        for (int index = 0; index < count && request.check.isValid(); index++) {
+            words.addAll(wordsOf(add.getElements(index), kind, "elements[" + index + "].", request));
+        }
+        String verb = switch (kind) {
+            case HASH -> "hset";
+            case SORTED_SET -> "zadd";
+            case LIST -> add.getFront() ? "lpush" : "rpush";
+            default -> "sadd";
+        };
+        return request.run(verb, words, reply -> {
+            AddResponse.Builder response = AddResponse.newBuilder().setRequestId(request.id());
+            long number = ElementCodec.integer(reply);
+            return (kind == Kind.LIST ? response.setAdded(count).setSize(number) : response.setAdded((int) number))
+                    .build();
+        });
+    }
+
+    /** Those of score, member and value that the kind has, which is the order of each verb. */
+    private List<Bytes> wordsOf(Element element, Kind kind, String path, CollectionRequest request) {
+        List<Bytes> words = new ArrayList<>();
+        if (request.has(path + "score", element.hasScore(), kind == Kind.SORTED_SET, kind)) {
+            words.add(word(request.score(path + "score", element.getScore())));
+        }
+        if (request.has(path + "member", element.hasMember() || element.hasRawMember(), kind != Kind.LIST, kind)) {
+            ByteString member = element.hasMember() ? element.getMemberBytes() : element.getRawMember();
+            words.add(request.check.value(path + "member", member, maxMemberBytes(kind)));
+        }
+        boolean hasValues = kind == Kind.HASH || kind == Kind.LIST;
+        if (request.has(path + "value", element.hasValue() || element.hasRawValue(), hasValues, kind)) {
+            ByteString value = element.hasValue() ? element.getValueBytes() : element.getRawValue();
+            words.add(request.check.value(path + "value", value, maxValueBytes));
+        }
+        return words;
+    }
+
+    Decoded<?, RemoveResponse> remove(RemoveRequest remove, CollectionRequest request) {
+        String verb = switch (request.kind(remove.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET)) {
+            case HASH -> "hdel";
+            case SORTED_SET -> "zrem";
+            default -> "srem";
+        };
+        return request.run(
+                verb,
+                request.members(remove.getMembersList().asByteStringList(), remove.getRawMembersList()),
+                reply -> RemoveResponse.newBuilder()
+                        .setRemoved((int) ElementCodec.integer(reply))
+                        .setRequestId(request.id())
+                        .build());
+    }
+
+    Decoded<?, IncrementResponse> increment(IncrementRequest increment, CollectionRequest request) {
+        Kind kind = increment.hasAddToScore() ? Kind.SORTED_SET : Kind.HASH;
+        Bytes member = request.check.value("member", AlgebraCodec.encode(request.member()), maxMemberBytes(kind));
+        IncrementResponse.Builder response = IncrementResponse.newBuilder().setRequestId(request.id());
+        if (increment.hasAddToScore()) {
+            return request.run(
+                    "zincrby",
+                    List.of(word(request.score("add_to_score", increment.getAddToScore())), member),
+                    reply -> response.setScore(((Reply.Real) reply).value()).build());
+        }
+        if (!increment.hasAddToValue()) {
+            request.check.wrong("add_to_value", "is missing: set it for a hash, or add_to_score for a sorted set");
+        }
+        return request.run(
+                "hincrby",
+                List.of(member, Argument.of(increment.getAddToValue())),
+                reply -> response.setValue(ElementCodec.integer(reply)).build());
+    }
+
+    Decoded<?, PopResponse> pop(PopRequest pop, CollectionRequest request) {
+        Kind kind = request.kind(pop.getKind(), Kind.SORTED_SET, Kind.LIST);
+        int count = Math.max(1, request.check.atMost("count", pop.getCount(), CollectionRequest.MAX_ELEMENTS));
+        request.check.form(pop.getForm());
+        if (pop.getForm() == Form.TEXT) {
+            request.check.wrong("form", "cannot be TEXT in a pop, which would lose an element that is not text");
+        }
+        List<Bytes> words = List.of(Bytes.utf8(kind.name()), Argument.of(count), Bytes.utf8("rev"));
+        ElementCodec codec = new ElementCodec(request.key, kind, pop.getForm());
+        return request.run(
+                ".pop",
+                pop.getBack() ? words : words.subList(0, 2),
+                reply -> PopResponse.newBuilder()
+                        .addAllElements(codec.elements(reply))
+                        .setRequestId(request.id())
+                        .build());
+    }
+
+    Decoded<?, ExpireResponse> expire(ExpireRequest expire, CollectionRequest request) {
+        long millis = TimeCodec.expiry(
+                expire.hasTtl() ? expire.getTtl() : null,
+                expire.hasExpiresAt() ? expire.getExpiresAt() : null,
+                clock::wallMillis,
+                request.check);
+        return request.run(
+                millis == 0 ? "persist" : "pexpireat",
+                millis == 0 ? List.of() : List.of(Argument.of(millis)),
+                reply -> ExpireResponse.newBuilder()
+                        .setChanged(ElementCodec.integer(reply) > 0)
+                        .setRequestId(request.id())
+                        .build());
+    }
+
+    static Decoded<?, DeleteResponse> delete(CollectionRequest request) {
+        return request.run(
+                "del",
+                List.of(),
+                reply -> DeleteResponse.newBuilder()
+                        .setDeleted(ElementCodec.integer(reply) > 0)
+                        .setRequestId(request.id())
+                        .build());
+    }
+
+    private static int maxMemberBytes(Kind kind) {
+        return kind == Kind.SORTED_SET ? MAX_SORTED_NAME_BYTES : MAX_NAME_BYTES;
+    }
+
+    private static Bytes word(double score) {
+        return Bytes.utf8(Doubles.format(score));
+    }
+}
