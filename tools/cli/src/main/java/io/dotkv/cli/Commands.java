@@ -10,6 +10,11 @@ import io.dotkv.cli.backup.BackupVerifyCommand;
 import io.dotkv.cli.backup.RestoreCommand;
 import io.dotkv.cli.cluster.ClusterCommand;
 import io.dotkv.cli.cluster.ScrubCommand;
+import io.dotkv.cli.collections.CollectionCommand;
+import io.dotkv.cli.collections.HashCommand;
+import io.dotkv.cli.collections.ListCommand;
+import io.dotkv.cli.collections.SetCommand;
+import io.dotkv.cli.collections.SortedSetCommand;
 import io.dotkv.cli.context.ContextCommand;
 import io.dotkv.cli.context.ContextOption;
 import io.dotkv.cli.feed.HistoryCommand;
@@ -63,6 +68,11 @@ public final class Commands implements IFactory {
             UpdateCommand.class,
             ReadCommand.class,
             CombineCommand.class,
+            SetCommand.class,
+            HashCommand.class,
+            SortedSetCommand.class,
+            ListCommand.class,
+            CollectionCommand.class,
             TtlCommand.class,
             ExpireCommand.Change.class,
             ExpireCommand.Remove.class,

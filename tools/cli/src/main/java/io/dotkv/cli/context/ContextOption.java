@@ -31,6 +31,8 @@ public final class ContextOption {
     private static final Set<String> DESTRUCTIVE = Set.of(
             "delete",
             "expire",
+            "collection delete",
+            "collection expire",
             "strict delete",
             "strict expire",
             "strict batch",

@@ -6,6 +6,7 @@ import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.WriteOptions;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.Keys;
@@ -38,6 +39,10 @@ public final class CallOptions {
     /** Without {@code --sloppy}, the setting of the node applies. */
     public Keys<Bytes, Bytes> keys(DotKv db, WriteOptions write) {
         return write.isSloppy() ? keys(db).withSloppyQuorum(true) : keys(db);
+    }
+
+    public CollectionKeys<Bytes, Bytes> collections(DotKv db) {
+        return db.collections(Codec.binary(), Codec.binary()).withConsistency(level.level());
     }
 
     public Types<Bytes, Bytes> types(DotKv db) {

@@ -1,27 +1,10 @@
 package io.dotkv.cli.option;
 
-import io.dotkv.cli.format.UnknownWrite;
-import io.dotkv.client.DotKv;
-import io.dotkv.client.call.Retry;
-import io.dotkv.client.call.UnknownOutcomeException;
 import java.util.List;
-import java.util.UUID;
-import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** The options of writes: their request id, and whether to retry. */
-public final class WriteOptions {
-    @Option(
-            names = "--request-id",
-            paramLabel = "ID",
-            converter = NonEmptyText.class,
-            description = "Id of this write. A retry with the same id is the same write. Default: a generated id.")
-    private String requestId = "";
-
-    @Option(
-            names = "--retry",
-            description = "Retry as the same write until it succeeds, is refused, or --timeout expires.")
-    private boolean retry;
+/** The options of writes that can be sloppy. */
+public final class WriteOptions extends RetryOptions {
 
     @Option(
             names = "--sloppy",
@@ -34,36 +17,9 @@ public final class WriteOptions {
         return sloppy;
     }
 
-    /** Whether the write is retried until its outcome is known. */
-    public boolean isRetried() {
-        return retry;
-    }
-
     /** Which nodes have the write, for people. */
     public static String nodes(List<String> acknowledgedBy, List<String> fallbacks) {
         String nodes = String.join(", ", acknowledgedBy);
         return fallbacks.isEmpty() ? nodes : nodes + "; kept for others by " + String.join(", ", fallbacks);
-    }
-
-    /** Whether the write has its name: given on the command line, or made for its first call. */
-    public boolean isNamed() {
-        return !requestId.isEmpty();
-    }
-
-    /** The id of this write, the same at each call. */
-    public String requestId() {
-        if (requestId.isEmpty()) {
-            requestId = UUID.randomUUID().toString();
-        }
-        return requestId;
-    }
-
-    /** Makes the write through a view of the client that retries as the options say. */
-    public <R> R write(DotKv db, Function<DotKv, R> write) throws UnknownWrite {
-        try {
-            return write.apply(retry ? db.withRetry(Retry.ROUNDS) : db);
-        } catch (UnknownOutcomeException failure) {
-            throw new UnknownWrite(failure, requestId());
-        }
     }
 }
