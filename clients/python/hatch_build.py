@@ -18,7 +18,8 @@ HERE = Path(__file__).resolve().parent
 PROTOS = HERE.parent.parent / "proto/src/main/proto"
 IN_SOURCE = HERE / "src/dotkv/_proto"
 # Each follows those that it imports.
-FILES = ["details.proto", *(f"dotkv/{name}/v1/{name}.proto" for name in ("replication", "strict", "feed", "cluster"))]
+NAMES = ("replication", "collection", "strict", "feed", "cluster")
+FILES = ["details.proto", *(f"dotkv/{name}/v1/{name}.proto" for name in NAMES)]
 
 
 def generate(target: Path) -> None:

@@ -85,5 +85,7 @@ class ProgramsTest(ClusterTest):
         for db in (self.db, dotkv.AsyncDotKv(endpoints())):
             features = [db, db.keys(), db.types(), db.strict(), db.locks(), db.feeds(), db.admin()]
             features += [db.locks().lock("a"), db.feeds().watch()]
+            stored = db.collections()
+            features += [stored, stored.set("a"), stored.hash("a"), stored.sorted_set("a"), stored.list("a")]
             faces.append([{name for name in dir(feature) if not name.startswith("_")} for feature in features])
         self.assertEqual(*faces)

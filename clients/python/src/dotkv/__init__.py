@@ -8,9 +8,19 @@ import pkgutil
 
 from dotkv._admin import AsyncAdmin, ClusterStatus, Health, Member, Move, Plan
 from dotkv._blocking import Admin, DotKv, Feeds, Keys, Lock, Locks, Strict, Types, Watch
+from dotkv._blocking_collections import Collections, StoredHash, StoredList, StoredSet, StoredSortedSet
 from dotkv._change import Change
 from dotkv._client import AsyncDotKv
 from dotkv._codecs import BYTES, JSON, TEXT, Codec
+from dotkv._collections import (
+    AsyncCollections,
+    AsyncStoredHash,
+    AsyncStoredList,
+    AsyncStoredSet,
+    AsyncStoredSortedSet,
+    CollectionInfo,
+    CollectionKind,
+)
 from dotkv._content import Content
 from dotkv._errors import DotKvError, LockHeldError, LockLostError, NotAppliedError, RefusedError, UnknownOutcomeError
 from dotkv._feeds import AsyncFeeds, AsyncWatch, ChangeBatch, ChangeKind, KeyChange, WatchMode
@@ -32,11 +42,16 @@ __all__ = [
     "TEXT",
     "Admin",
     "AsyncAdmin",
+    "AsyncCollections",
     "AsyncDotKv",
     "AsyncFeeds",
     "AsyncKeys",
     "AsyncLock",
     "AsyncLocks",
+    "AsyncStoredHash",
+    "AsyncStoredList",
+    "AsyncStoredSet",
+    "AsyncStoredSortedSet",
     "AsyncStrict",
     "AsyncTypes",
     "AsyncWatch",
@@ -47,6 +62,9 @@ __all__ = [
     "ChangeKind",
     "ClusterStatus",
     "Codec",
+    "CollectionInfo",
+    "CollectionKind",
+    "Collections",
     "Consistency",
     "Content",
     "Credentials",
@@ -72,6 +90,10 @@ __all__ = [
     "PutResult",
     "RefusedError",
     "SetOperation",
+    "StoredHash",
+    "StoredList",
+    "StoredSet",
+    "StoredSortedSet",
     "StoredValue",
     "Strict",
     "StrictEntry",

@@ -4,8 +4,10 @@ from collections.abc import Callable, Iterator
 from typing import Generic, ParamSpec, Self, TypeVar, Unpack
 
 from dotkv._admin import AsyncAdmin
+from dotkv._blocking_collections import Collections
 from dotkv._client import Views
 from dotkv._codecs import DEFAULT, Codec, K, V
+from dotkv._collections import AsyncCollections
 from dotkv._feeds import AsyncFeeds, AsyncWatch, KeyChange
 from dotkv._keys import AsyncKeys
 from dotkv._locks import AsyncLock, AsyncLocks
@@ -185,6 +187,9 @@ class DotKv(Views):
 
     def types(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Types[K, V]:
         return Types(AsyncTypes(self._caller, keys, values))
+
+    def collections(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Collections[K, V]:
+        return Collections(AsyncCollections(self._caller, keys, values))
 
     def strict(self, values: Codec[V] = DEFAULT) -> Strict[V]:
         return Strict(AsyncStrict(self._caller, values))

@@ -7,6 +7,7 @@ from typing import Self
 
 from dotkv._admin import AsyncAdmin
 from dotkv._codecs import DEFAULT, Codec, K, V
+from dotkv._collections import AsyncCollections
 from dotkv._feeds import AsyncFeeds
 from dotkv._keys import AsyncKeys
 from dotkv._locks import AsyncLocks
@@ -51,7 +52,7 @@ class Views:
         return self._with(replace(self._caller, timeout=seconds(timeout, "timeout")))
 
     def with_consistency(self, level: Consistency) -> Self:
-        """For plain keys and data types. The default is QUORUM."""
+        """For plain keys, data types and collections. The default is QUORUM."""
         return self._with(replace(self._caller, consistency=level))
 
     def with_sloppy_quorum(self, sloppy: bool = True) -> Self:
@@ -76,6 +77,9 @@ class AsyncDotKv(Views):
 
     def types(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncTypes[K, V]:
         return AsyncTypes(self._caller, keys, values)
+
+    def collections(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncCollections[K, V]:
+        return AsyncCollections(self._caller, keys, values)
 
     def strict(self, values: Codec[V] = DEFAULT) -> AsyncStrict[V]:
         return AsyncStrict(self._caller, values)

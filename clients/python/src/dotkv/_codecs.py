@@ -9,9 +9,11 @@ T = TypeVar("T")
 if TYPE_CHECKING:
     import typing_extensions
 
+    F = typing_extensions.TypeVar("F", default=str)
     K = typing_extensions.TypeVar("K", default=str)
     V = typing_extensions.TypeVar("V", default=str)
 else:
+    F = TypeVar("F")
     K = TypeVar("K")
     V = TypeVar("V")
 

@@ -35,6 +35,7 @@ STRICT = Service(
     (strict.PipelineRequest, strict.PipelineResponse),
     ("Put", "Get", "Delete", "Increment", "Batch"),
 )
+COLLECTIONS = Service("dotkv.collection.v1.CollectionService", 19 * 60)
 LOCKS = Service("dotkv.strict.v1.LockService")
 FEEDS = Service("dotkv.feed.v1.FeedService")
 CLUSTER = Service("dotkv.cluster.v1.ClusterService")
