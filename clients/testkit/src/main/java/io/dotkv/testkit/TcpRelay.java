@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 
 /** A port of loopback that passes connections on to another one. Any thread. */
 final class TcpRelay implements Closeable {
     static final String HOST = "127.0.0.1";
 
+    private static final int BUFFER_BYTES = 16 << 10;
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral(HOST);
 
     /** Nodes connect again at once, so a refusal without a pause would keep a core busy. */
@@ -25,6 +27,7 @@ final class TcpRelay implements Closeable {
     private final IntSupplier target;
     private final ServerSocket server = new ServerSocket(0, 0, LOOPBACK);
     private final Set<Socket> sockets = new HashSet<>();
+    private final LongAdder passed = new LongAdder();
 
     /** @param target the port for a new connection; 0 to refuse it */
     TcpRelay(IntSupplier target) throws IOException {
@@ -34,6 +37,11 @@ final class TcpRelay implements Closeable {
 
     int port() {
         return server.getLocalPort();
+    }
+
+    /** In both directions. */
+    long passedBytes() {
+        return passed.sum();
     }
 
     private static void inBackground(Runnable work) {
@@ -78,7 +86,11 @@ final class TcpRelay implements Closeable {
     private void copy(Socket from, Socket to) {
         try {
             to.setTcpNoDelay(true);
-            from.getInputStream().transferTo(to.getOutputStream());
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+                passed.add(count);
+                to.getOutputStream().write(buffer, 0, count);
+            }
         } catch (IOException broken) {
             // Both ends see their connection close.
         } finally {

@@ -176,6 +176,16 @@ public final class TestNode {
         }
     }
 
+    /** What it and its clients have sent each other. */
+    long clientBytes() {
+        return forClients.passedBytes();
+    }
+
+    /** What has passed the connections that it has opened to other nodes. */
+    long peerBytes() {
+        return toPeers.values().stream().mapToLong(TcpRelay::passedBytes).sum();
+    }
+
     void closeRelays() {
         forClients.close();
         if (forRedis != null) {
