@@ -33,7 +33,7 @@ class JavaGuideTest {
     private static final Pattern PRINTED = Pattern.compile("System.out.println\\(.*; // (.*)");
     private static final String IMPORTS = Stream.of(
                     "java.nio.file java.time java.util java.util.concurrent io.dotkv.client".split(" ", -1),
-                    "call data keys types strict locks feeds"
+                    "call data keys types collections strict locks feeds"
                             .replaceAll("\\w+", "io.dotkv.client.$0")
                             .split(" ", -1))
             .flatMap(Stream::of)
