@@ -13,11 +13,17 @@ import java.util.Optional;
  * @param context what it covers; contains the dots of its leaves and its events
  * @param events the events whose whole effect is in this delta: the receiver's clock takes exactly these and no other
  * @param history the row that records this write in the history of its key, which is applied with it
+ * @param parts what the same write does to the other rows of a large collection. They are applied with it, and first
  */
-public record Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events, Optional<Delta> history) {
+public record Delta(
+        Key key, List<Leaf> leaves, DotSet context, List<Dot> events, Optional<Delta> history, List<Delta> parts) {
+    /** About what the context and the events of a part take. */
+    private static final int PART_BYTES = 256;
+
     public Delta {
         leaves = List.copyOf(leaves);
         events = List.copyOf(events);
+        parts = List.copyOf(parts);
         for (int index = 0; index < leaves.size(); index++) {
             Leaf leaf = leaves.get(index);
             if (index > 0 && leaves.get(index - 1).dot().compareTo(leaf.dot()) >= 0) {
@@ -34,13 +40,22 @@ public record Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events
         }
     }
 
+    /** A delta of one row. */
+    public Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events, Optional<Delta> history) {
+        this(key, leaves, context, events, history, List.of());
+    }
+
     /** A delta without a record in the history. */
     public Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events) {
         this(key, leaves, context, events, Optional.empty());
     }
 
     public Delta withHistory(Delta record) {
-        return new Delta(key, leaves, context, events, Optional.of(record));
+        return new Delta(key, leaves, context, events, Optional.of(record), parts);
+    }
+
+    public Delta withParts(List<Delta> others) {
+        return others.isEmpty() && parts.isEmpty() ? this : new Delta(key, leaves, context, events, history, others);
     }
 
     /** The same with leaves that expire at this time, unless it is 0. */
@@ -51,12 +66,17 @@ public record Delta(Key key, List<Leaf> leaves, DotSet context, List<Dot> events
         List<Leaf> expiring = leaves.stream()
                 .map(leaf -> new Leaf(leaf.dot(), leaf.path(), leaf.time(), leaf.payload(), millis))
                 .toList();
-        return new Delta(key, expiring, context, events, history);
+        return new Delta(key, expiring, context, events, history, parts);
     }
 
     /** About how much memory it holds. */
     public long weightBytes() {
-        return Leaf.OVERHEAD_BYTES
+        long ofParts = 0;
+        for (Delta part : parts) {
+            ofParts += PART_BYTES + part.weightBytes();
+        }
+        return ofParts
+                + Leaf.OVERHEAD_BYTES
                 + key.bytes().length()
                 + Leaf.weightBytes(leaves)
                 + (history.isPresent() ? history.get().weightBytes() : 0);

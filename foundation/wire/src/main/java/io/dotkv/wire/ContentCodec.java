@@ -35,6 +35,7 @@ public final class ContentCodec {
                 case DISABLE_WINS_FLAG ->
                     message.setDisableWinsFlag(FlagValue.newBuilder().setState(FlagState.OFF));
                 case MAP -> message.setMap(map(content));
+                case SORTED_SET, LIST -> {}
             }
         }
         content.expiries()
@@ -91,6 +92,7 @@ public final class ContentCodec {
             case ENABLE_WINS_FLAG -> DataType.FLAG;
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
+            case SORTED_SET, LIST -> DataType.DATA_TYPE_UNSPECIFIED;
         };
     }
 }

@@ -2,11 +2,13 @@ package io.dotkv.storage.api;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.feed.HistoryRecord;
 
 /**
  * Assigns keys to partitions. The partition is the top bits of the first 64 bits of the 128-bit MurmurHash3 (x64
- * variant, seed 0) of the key's bytes, read as a little-endian number. Any client can compute it.
+ * variant, seed 0) of the key's bytes, read as a little-endian number. Any client can compute it. The rows of a large
+ * collection are in the partition of its key.
  *
  * @param partitions how many there are, a power of two
  */
@@ -25,7 +27,10 @@ public record Partitioning(int partitions) {
         if (HistoryRecord.isOfHistory(key)) {
             return new PartitionId(HistoryRecord.partitionOf(key) % partitions);
         }
-        long hash = Murmur3.of(key.bytes().array()).first();
+        ElementRows collection = ElementRows.of(key);
+        long hash = Murmur3.of(
+                        (collection == null ? key : collection.owner()).bytes().array())
+                .first();
         return new PartitionId((int) (hash >>> (64 - Integer.numberOfTrailingZeros(partitions))));
     }
 }

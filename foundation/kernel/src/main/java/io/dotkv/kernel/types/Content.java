@@ -58,6 +58,9 @@ public record Content(
     public static Content of(List<Leaf> leaves) throws MalformedException {
         Gathered root = new Gathered();
         for (Leaf leaf : leaves) {
+            if (LargeCollections.headOf(leaf) != null) {
+                continue;
+            }
             LeafPath path = LeafPath.of(leaf.path());
             Gathered at = root;
             for (Bytes field : path.place().fields()) {
@@ -110,6 +113,7 @@ public record Content(
             case ENABLE_WINS_FLAG -> enableWinsFlag.isPresent();
             case DISABLE_WINS_FLAG -> disableWinsFlag.isPresent();
             case MAP -> !fields.isEmpty();
+            case SORTED_SET, LIST -> false;
         };
     }
 
@@ -134,7 +138,7 @@ public record Content(
                 case ADD_WINS_SET -> added.add(path.element());
                 case REMOVE_WINS_SET ->
                     (RemoveWinsSet.isAdded(leaf) ? addedUnlessRemoved : removed).add(path.element());
-                case REGISTER, LAST_WRITE, COUNTER, ENABLE_WINS_FLAG, DISABLE_WINS_FLAG, MAP ->
+                case REGISTER, LAST_WRITE, COUNTER, ENABLE_WINS_FLAG, DISABLE_WINS_FLAG, MAP, SORTED_SET, LIST ->
                     leaves.computeIfAbsent(path.place().type(), _ -> new ArrayList<>())
                             .add(leaf);
             }
@@ -154,7 +158,7 @@ public record Content(
             return new Content(
                     RegisterTypes.values(of(DataType.REGISTER)),
                     lastWrites.isEmpty() ? Optional.empty() : Optional.of(RegisterTypes.lastWrite(lastWrites)),
-                    counts.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Counter.value(counts)),
+                    counts.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Counter.value(0, counts)),
                     added,
                     addedUnlessRemoved,
                     of(DataType.ENABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(true),

@@ -1,5 +1,6 @@
 package io.dotkv.kernel.types;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.ByteReader;
@@ -23,10 +24,13 @@ final class Counter {
 
     private Counter() {}
 
-    static void increase(Draft draft, Place place, long amount) throws ImpossibleChangeException {
-        Bytes path = place.path();
-        ExactContext.Part own =
-                leaf -> leaf.path().equals(path) && leaf.dot().actor().equals(draft.actor());
+    static ExactContext.Part shareOf(Actor actor, Bytes path) {
+        return leaf -> leaf.path().equals(path) && leaf.dot().actor().equals(actor);
+    }
+
+    /** Leaves the draft as it was if the change is impossible. */
+    static void increase(Draft draft, Bytes path, long amount) throws ImpossibleChangeException {
+        ExactContext.Part own = shareOf(draft.actor(), path);
         long sum = amount;
         for (Leaf leaf : draft.leaves(own)) {
             sum = draft.isExpired(leaf) ? sum : add(sum, leaf);
@@ -45,8 +49,8 @@ final class Counter {
     }
 
     /** The sum, at most the largest and at least the smallest number of 64 bits. */
-    static long value(List<Leaf> leaves) throws MalformedException {
-        BigInteger sum = BigInteger.ZERO;
+    static long value(long base, List<Leaf> leaves) throws MalformedException {
+        BigInteger sum = BigInteger.valueOf(base);
         for (Leaf leaf : leaves) {
             sum = sum.add(BigInteger.valueOf(decode(leaf.payload())));
         }

@@ -19,7 +19,11 @@ public enum DataType {
     /** On until it is disabled; disabling wins over concurrent enabling. */
     DISABLE_WINS_FLAG(7),
     /** Fields, each of which holds places of any type; a change inside a field wins over its concurrent removal. */
-    MAP(8);
+    MAP(8),
+    /** Members in the order of their scores. Only commands change it. */
+    SORTED_SET(9),
+    /** Values in the order of their positions. Only commands change it. */
+    LIST(10);
 
     private final int code;
 

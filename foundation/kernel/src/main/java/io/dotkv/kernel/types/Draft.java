@@ -69,6 +69,16 @@ public final class Draft {
         wallMillis = nowMillis;
     }
 
+    /** Sets when the leaves of the next steps expire. */
+    void expire(long atMillis) {
+        expiresMillis = atMillis;
+    }
+
+    /** How many dots it has taken. */
+    int steps() {
+        return (int) (next - first);
+    }
+
     Actor actor() {
         return actor;
     }

@@ -1,6 +1,7 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.ArrayList;
@@ -28,6 +29,12 @@ record LeafPath(Place place, Bytes element) {
             fields.add(readName(reader));
             type = DataType.ofCode(reader.readByte());
         }
+        if (type == DataType.SORTED_SET || type == DataType.LIST) {
+            Bytes name = readName(reader);
+            reader.readByte();
+            reader.expectEnd();
+            return new LeafPath(new Place(fields, type), name);
+        }
         if (fields.isEmpty() && type == DataType.REGISTER) {
             throw new MalformedException("the path of the plain register is empty");
         }
@@ -37,10 +44,6 @@ record LeafPath(Place place, Bytes element) {
     }
 
     private static Bytes readName(ByteReader reader) throws MalformedException {
-        int length = reader.readSize(Place.MAX_NAME_BYTES);
-        if (length == 0) {
-            throw new MalformedException("a field or element without a name");
-        }
-        return Bytes.wrap(reader.readRaw(length));
+        return Bytes.wrap(reader.readRaw(reader.readSize(Element.MAX_NAME_BYTES)));
     }
 }

@@ -21,7 +21,7 @@ public record Place(List<Bytes> fields, DataType type) {
     /** So many maps may lie inside each other. */
     public static final int MAX_DEPTH = 16;
 
-    /** The most bytes of a field, and of an element of a set. */
+    /** The most bytes of a field, and of an element of a set, in an update. */
     public static final int MAX_NAME_BYTES = 4096;
 
     /** The plain value of a key. */
@@ -32,7 +32,6 @@ public record Place(List<Bytes> fields, DataType type) {
         if (fields.size() > MAX_DEPTH) {
             throw new IllegalArgumentException("maps are nested at most " + MAX_DEPTH + " deep, not " + fields.size());
         }
-        fields.forEach(Place::checkName);
     }
 
     /** Refuses what is no name of a field or element. */

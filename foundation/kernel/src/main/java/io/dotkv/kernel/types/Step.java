@@ -2,7 +2,9 @@ package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Kind;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change of one place.
@@ -12,6 +14,7 @@ import java.util.Locale;
  */
 public record Step(Place place, TypeChange change) {
     public Step {
+        place.fields().forEach(Place::checkName);
         if (!fits(place.type(), change)) {
             throw new IllegalArgumentException(
                     "the change " + change.getClass().getSimpleName().toLowerCase(Locale.ROOT)
@@ -27,10 +30,29 @@ public record Step(Place place, TypeChange change) {
             case TypeChange.Add add -> type == DataType.ADD_WINS_SET || type == DataType.REMOVE_WINS_SET;
             case TypeChange.Remove remove -> type.hasElements();
             case TypeChange.Switch flag -> type == DataType.ENABLE_WINS_FLAG || type == DataType.DISABLE_WINS_FLAG;
-            case TypeChange.Clear clear -> true;
+            case TypeChange.Clear clear -> type != DataType.SORTED_SET && type != DataType.LIST;
             case TypeChange.Renew renew -> type == DataType.REGISTER;
             case TypeChange.Restore restore -> type == DataType.REGISTER;
         };
+    }
+
+    /** The collection of the key that it changes, if that is its set or its map. */
+    public @Nullable Kind kind() {
+        if (!place.fields().isEmpty() || place.type() == DataType.MAP) {
+            return Kind.HASH;
+        }
+        return place.type() == DataType.ADD_WINS_SET ? Kind.SET : null;
+    }
+
+    /** The element of that collection that it changes; null if it changes all or none. */
+    public @Nullable Bytes element() {
+        if (!place.fields().isEmpty()) {
+            return place.fields().getFirst();
+        }
+        if (kind() != null && change instanceof TypeChange.Add(Bytes added)) {
+            return added;
+        }
+        return kind() != null && change instanceof TypeChange.Remove(Bytes removed) ? removed : null;
     }
 
     /** About how many bytes it has. */
@@ -60,7 +82,7 @@ public record Step(Place place, TypeChange change) {
         switch (change) {
             case TypeChange.Put put -> RegisterTypes.put(draft, place, put.value());
             case TypeChange.PutBeside put -> RegisterTypes.putBeside(draft, place, put.value());
-            case TypeChange.Increase increase -> Counter.increase(draft, place, increase.amount());
+            case TypeChange.Increase increase -> Counter.increase(draft, place.path(), increase.amount());
             case TypeChange.Add add -> {
                 if (place.type() == DataType.ADD_WINS_SET) {
                     AddWinsSet.add(draft, place, add.element());

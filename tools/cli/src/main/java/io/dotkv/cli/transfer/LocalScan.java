@@ -95,6 +95,7 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
             case ENABLE_WINS_FLAG -> DataType.FLAG;
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
+            case SORTED_SET, LIST -> DataType.UNKNOWN;
         };
     }
 }

@@ -1,0 +1,216 @@
+package io.dotkv.kernel.types;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Scores;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.MalformedException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between the leaves of a key and its strings and elements.
+ *
+ * <pre>
+ * string       the newest plain value, plus the key's counter
+ * set          the key's add-wins set
+ * hash         the key's map. A field is its newest register, plus its counter
+ * sorted set   9, name, 2: a score     9, name, 3: an actor's share of the increments, as an exact decimal
+ * list         10, id, 2: the length of the position, the position, the value
+ * </pre>
+ *
+ * Of concurrent values, scores and positions the newest counts. A leaf that cannot be decoded counts as empty or 0.
+ */
+public final class ElementLeaves {
+
+    private static final byte VALUE = (byte) DataType.LAST_WRITE.code();
+    private static final byte SHARE = (byte) DataType.COUNTER.code();
+    private static final int MAX_SHARE_BYTES = 1_024;
+    private static final int MAX_SHARE_SCALE = 1_100;
+
+    private ElementLeaves() {}
+
+    /** The type of the leaves of a kind that has elements. */
+    public static DataType typeOf(Kind kind) {
+        return switch (kind) {
+            case STRING -> DataType.REGISTER;
+            case SET -> DataType.ADD_WINS_SET;
+            case HASH -> DataType.MAP;
+            case SORTED_SET -> DataType.SORTED_SET;
+            case LIST -> DataType.LIST;
+        };
+    }
+
+    /** The kind that a leaf is a part of; null for heads, flags, remove-wins sets and last-write registers of keys. */
+    public static @Nullable Kind kindOf(Leaf leaf) {
+        byte[] path = leaf.path().array();
+        return path.length == 0 || path[0] == SHARE ? Kind.STRING : kindOf(path[0]);
+    }
+
+    static @Nullable Kind kindOf(int code) {
+        for (Kind kind : ElementRows.kinds()) {
+            if (typeOf(kind).code() == code) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    /** What the paths of all leaves of an element begin with. */
+    public static Bytes pathOf(Kind kind, Bytes name) {
+        ByteWriter writer = new ByteWriter(name.length() + 4);
+        writer.writeByte(typeOf(kind).code());
+        writer.writeBytes(name);
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    static Bytes valuePath(Kind kind, Bytes name) {
+        return kind == Kind.SET ? pathOf(kind, name) : pathOf(kind, name).concat(Bytes.wrap(new byte[] {VALUE}));
+    }
+
+    static Bytes sharePath(Kind kind, Bytes name) {
+        return pathOf(kind, name).concat(Bytes.wrap(new byte[] {SHARE}));
+    }
+
+    /** The name of the element that a leaf of a collection belongs to. */
+    public static Bytes nameOf(Leaf leaf) {
+        try {
+            ByteReader reader = new ByteReader(leaf.path().array());
+            reader.readByte();
+            return reader.readBytes();
+        } catch (MalformedException e) {
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** The leaves of a kind by the names of their elements, in the order in which these were first written. */
+    public static SequencedMap<Bytes, List<Leaf>> byName(Kind kind, List<Leaf> leaves) {
+        SequencedMap<Bytes, List<Leaf>> named = new LinkedHashMap<>();
+        leaves.stream()
+                .filter(leaf -> kindOf(leaf) == kind)
+                .sorted(Leaf.NEWEST_FIRST.reversed())
+                .forEach(leaf -> named.computeIfAbsent(nameOf(leaf), _ -> new ArrayList<>(1))
+                        .add(leaf));
+        return named;
+    }
+
+    /** The element with these leaves, of which there is at least one. */
+    public static Element element(Kind kind, List<Leaf> leaves) {
+        Bytes name = nameOf(leaves.getFirst());
+        if (kind == Kind.SET) {
+            return Element.member(name);
+        }
+        Parts parts = Parts.of(leaves, pathOf(kind, name).length());
+        return switch (kind) {
+            case SORTED_SET -> Element.scored(name, parts.score());
+            case LIST -> item(name, parts.value);
+            case STRING, SET, HASH -> Element.field(name, parts.string());
+        };
+    }
+
+    /** The string of a key with these leaves. */
+    public static Bytes string(List<Leaf> leaves) {
+        return leaves.size() == 1 && leaves.getFirst().path().isEmpty()
+                ? leaves.getFirst().payload()
+                : Parts.of(
+                                leaves.stream()
+                                        .filter(leaf -> kindOf(leaf) == Kind.STRING)
+                                        .toList(),
+                                0)
+                        .string();
+    }
+
+    static Bytes payloadOf(Kind kind, Element element) {
+        if (kind != Kind.LIST) {
+            return kind == Kind.SORTED_SET ? element.rank() : element.value();
+        }
+        ByteWriter writer = new ByteWriter((int) element.sizeBytes());
+        writer.writeBytes(element.rank());
+        writer.writeRaw(element.value().array());
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    private static Element item(Bytes name, @Nullable Bytes payload) {
+        try {
+            ByteReader reader = new ByteReader(payload == null ? new byte[0] : payload.array());
+            return new Element(name, reader.readBytes(), Bytes.wrap(reader.readRaw(reader.remaining())));
+        } catch (MalformedException e) {
+            return Element.member(name);
+        }
+    }
+
+    /** A share of a score: the scale, and the digits in two's complement. */
+    static Bytes encodeShare(BigDecimal share) {
+        BigDecimal shortest = share.stripTrailingZeros();
+        byte[] digits = shortest.unscaledValue().toByteArray();
+        return Bytes.wrap(ByteBuffer.allocate(Short.BYTES + digits.length)
+                .putShort((short) shortest.scale())
+                .put(digits)
+                .array());
+    }
+
+    static BigDecimal decodeShare(Bytes payload) {
+        int digits = payload.length() - Short.BYTES;
+        int scale = digits > 0 ? ByteBuffer.wrap(payload.array()).getShort() : 0;
+        return digits < 1 || digits > MAX_SHARE_BYTES || Math.abs(scale) > MAX_SHARE_SCALE
+                ? BigDecimal.ZERO
+                : new BigDecimal(new BigInteger(payload.array(), Short.BYTES, digits), scale);
+    }
+
+    /** The newest value of a string or an element, and the shares of its increments. */
+    private record Parts(@Nullable Bytes value, List<Leaf> shares) {
+
+        /** @param at where the type of a leaf stands in its path */
+        static Parts of(List<Leaf> leaves, int at) {
+            Leaf newest = null;
+            List<Leaf> shares = new ArrayList<>(0);
+            for (Leaf leaf : leaves) {
+                byte[] path = leaf.path().array();
+                int type = path.length == at + 1 ? path[at] : path.length == 0 ? VALUE : 0;
+                if (type == SHARE) {
+                    shares.add(leaf);
+                } else if ((type == VALUE || type == DataType.REGISTER.code())
+                        && (newest == null || Leaf.NEWEST_FIRST.compare(leaf, newest) < 0)) {
+                    newest = leaf;
+                }
+            }
+            return new Parts(newest == null ? null : newest.payload(), shares);
+        }
+
+        /** A value that is no integer hides the increments that were concurrent with it. */
+        Bytes string() {
+            if (shares.isEmpty()) {
+                return value == null ? Bytes.EMPTY : value;
+            }
+            try {
+                long base = value == null ? 0 : Long.parseLong(new String(value.array(), StandardCharsets.ISO_8859_1));
+                return Bytes.utf8(Long.toString(Counter.value(base, shares)));
+            } catch (NumberFormatException | MalformedException e) {
+                return value == null ? Bytes.EMPTY : value;
+            }
+        }
+
+        double score() {
+            double base = value == null || value.length() != Scores.BYTES ? 0 : Scores.decode(value);
+            if (shares.isEmpty() || !Double.isFinite(base)) {
+                return Double.isNaN(base) ? 0 : base;
+            }
+            BigDecimal sum = new BigDecimal(base);
+            for (Leaf share : shares) {
+                sum = sum.add(decodeShare(share.payload()));
+            }
+            return sum.doubleValue();
+        }
+    }
+}

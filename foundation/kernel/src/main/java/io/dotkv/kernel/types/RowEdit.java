@@ -1,0 +1,195 @@
+package io.dotkv.kernel.types;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The mutators of strings, elements, heads and marks, collected for one row. Each takes one dot when the delta is
+ * {@linkplain #draft drafted}. One thread.
+ */
+public final class RowEdit {
+
+    private static final Place COUNTER = new Place(List.of(), DataType.COUNTER);
+
+    private final List<Mutator> mutators = new ArrayList<>(2);
+    private final List<Addition> additions = new ArrayList<>(0);
+
+    private interface Mutator {
+        void apply(Draft draft) throws ImpossibleChangeException;
+    }
+
+    public boolean isEmpty() {
+        return mutators.isEmpty();
+    }
+
+    /** What the draft has added to counters. */
+    public List<Addition> additions() {
+        return additions;
+    }
+
+    /** @param next the actor's next dot */
+    public Draft draft(Key key, Row exported, Dot next, HybridTime time, long wallMillis)
+            throws ImpossibleChangeException {
+        Draft draft = new Draft(key, exported, next, time);
+        draft.expire(0, wallMillis);
+        additions.clear();
+        for (Mutator mutator : mutators) {
+            mutator.apply(draft);
+        }
+        return draft;
+    }
+
+    private void add(long expiresMillis, Mutator mutator) {
+        mutators.add(draft -> {
+            draft.expire(expiresMillis);
+            mutator.apply(draft);
+        });
+    }
+
+    /** Removes all that the replica has seen of some leaves. */
+    public void remove(Predicate<Leaf> part) {
+        mutators.add(draft -> draft.remove(ExactContext.seen(part::test)));
+    }
+
+    /** @param isAlone whether it replaces everything under the key, and not only the string */
+    public void putString(Bytes value, boolean isAlone, long expiresMillis) {
+        ExactContext.Part replaced = leaf -> isAlone || ElementLeaves.kindOf(leaf) == Kind.STRING;
+        add(expiresMillis, draft -> draft.write(Bytes.EMPTY, value, ExactContext.seen(replaced)));
+    }
+
+    /** Adds to the key's counter. If the actor's share would overflow, the result replaces the string. */
+    public void addToString(long amount, Bytes result, long expiresMillis) {
+        ExactContext.Part string = leaf -> ElementLeaves.kindOf(leaf) == Kind.STRING;
+        add(expiresMillis, draft -> {
+            if (!increase(draft, COUNTER.path(), amount)) {
+                draft.write(Bytes.EMPTY, result, ExactContext.seen(string));
+            }
+        });
+    }
+
+    /** Writes an element in place of all its leaves. */
+    public void put(Kind kind, Element element, long expiresMillis) {
+        add(expiresMillis, draft -> put(draft, kind, element));
+    }
+
+    /** Adds to the actor's share of a field or score. */
+    public void add(Kind kind, Edit.Add change, long expiresMillis) {
+        Bytes path = ElementLeaves.sharePath(kind, change.result().name());
+        BigInteger whole = change.amount().toBigInteger();
+        add(expiresMillis, draft -> {
+            if (kind == Kind.SORTED_SET) {
+                addToScore(draft, path, change.amount());
+            } else if (whole.bitLength() >= Long.SIZE || !increase(draft, path, whole.longValue())) {
+                put(draft, kind, change.result());
+            }
+        });
+    }
+
+    /** A step of an {@link Update}. */
+    public void apply(Step step, long expiresMillis) {
+        add(expiresMillis, draft -> {
+            if (step.change() instanceof TypeChange.Increase(long amount)) {
+                additions.add(new Addition(step.place().path(), draft.steps(), amount));
+            }
+            step.apply(draft);
+        });
+    }
+
+    /** Gives the live leaves another expiry, under their dots. */
+    public void renew(long expiresMillis) {
+        add(
+                expiresMillis,
+                draft -> draft.renew(
+                        draft.leaves(leaf -> !draft.isExpired(leaf) && isRenewedBy(leaf, expiresMillis)), List.of()));
+    }
+
+    /** Whether a renewal changes a live leaf. Heads are written again instead. */
+    public static boolean isRenewedBy(Leaf leaf, long expiresMillis) {
+        return leaf.expiresMillis() != expiresMillis
+                && LargeCollections.headOf(leaf) == null
+                && !RemoveWinsSet.isRemoval(leaf.path(), leaf.payload());
+    }
+
+    /** Replaces the heads of a kind. An older head that is left somewhere does no harm. */
+    public void head(Kind kind, DotSet clock, long expiresMillis) {
+        Bytes path = LargeCollections.headPath(kind);
+        add(expiresMillis, draft -> draft.write(path, LargeCollections.encode(clock), shownAt(path)));
+    }
+
+    public void removeHeads(Kind kind) {
+        remove(leaf -> LargeCollections.headOf(leaf) == kind);
+    }
+
+    /** Replaces all of a control row by a clear mark, which must cover what the marks before it do. */
+    public void clearMark(DotSet cleared) {
+        Bytes payload = LargeCollections.encode(cleared);
+        add(0, draft -> draft.write(LargeCollections.CLEAR_MARK, payload, ExactContext.seen(_ -> true)));
+    }
+
+    public void sweptMark(DotSet clock) {
+        Bytes path = LargeCollections.SWEPT_MARK;
+        add(0, draft -> draft.write(path, LargeCollections.encode(clock), shownAt(path)));
+    }
+
+    /** Removes clear marks and swept marks. */
+    public void removeMarks() {
+        remove(leaf -> !leaf.path().equals(LargeCollections.DEADLINE));
+    }
+
+    /** Sets the deadline, or removes it for 0. */
+    public void deadline(long millis) {
+        ExactContext seen = ExactContext.seen(Place.at(LargeCollections.DEADLINE));
+        add(millis, draft -> {
+            if (millis == 0) {
+                draft.remove(seen);
+            } else {
+                draft.write(LargeCollections.DEADLINE, Bytes.EMPTY, seen);
+            }
+        });
+    }
+
+    private static ExactContext shownAt(Bytes path) {
+        return ExactContext.shown(Place.at(path));
+    }
+
+    /* An older leaf of a member says the same, and one of a list element is hidden by its time. Shares would count. */
+    private static void put(Draft draft, Kind kind, Element element) {
+        ExactContext.Part leaves = Place.at(ElementLeaves.pathOf(kind, element.name()));
+        draft.write(
+                ElementLeaves.valuePath(kind, element.name()),
+                ElementLeaves.payloadOf(kind, element),
+                kind == Kind.SET || kind == Kind.LIST ? ExactContext.shown(leaves) : ExactContext.seen(leaves));
+    }
+
+    private boolean increase(Draft draft, Bytes path, long amount) {
+        try {
+            Counter.increase(draft, path, amount);
+            additions.add(new Addition(path, draft.steps() - 1, amount));
+            return true;
+        } catch (ImpossibleChangeException e) {
+            return false;
+        }
+    }
+
+    private static void addToScore(Draft draft, Bytes path, BigDecimal amount) {
+        ExactContext.Part own = Counter.shareOf(draft.actor(), path);
+        BigDecimal sum = amount;
+        for (Leaf leaf : draft.leaves(own)) {
+            sum = draft.isExpired(leaf) ? sum : sum.add(ElementLeaves.decodeShare(leaf.payload()));
+        }
+        draft.write(path, ElementLeaves.encodeShare(sum), ExactContext.own(own));
+    }
+}
