@@ -141,9 +141,13 @@ public final class AlgebraCodec {
 
     public static io.dotkv.proto.storage.v1.Delta encode(Delta delta) {
         var message = encode(delta, delta.context(), delta.events());
-        return delta.history().isPresent()
-                ? message.toBuilder().setHistory(encode(delta.history().get())).build()
-                : message;
+        if (delta.history().isEmpty() && delta.parts().isEmpty()) {
+            return message;
+        }
+        var whole = message.toBuilder();
+        delta.history().ifPresent(record -> whole.setHistory(encode(record)));
+        delta.parts().forEach(part -> whole.addParts(encode(part)));
+        return whole.build();
     }
 
     /**
@@ -173,7 +177,8 @@ public final class AlgebraCodec {
     }
 
     public static Delta decode(io.dotkv.proto.storage.v1.Delta delta) throws MalformedException {
-        Delta decoded = decode(delta, decodeLeaves(delta.getLeavesList()), decode(delta.getContext()), List.of());
+        Delta decoded = decode(delta, decodeLeaves(delta.getLeavesList()), decode(delta.getContext()), List.of())
+                .withParts(decodeAll(delta.getPartsList(), AlgebraCodec::decode));
         return delta.hasHistory() ? decoded.withHistory(decode(delta.getHistory())) : decoded;
     }
 

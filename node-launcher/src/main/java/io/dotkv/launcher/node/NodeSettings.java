@@ -122,8 +122,11 @@ record NodeSettings(
     StorageSettings storageSettings() {
         StorageSettings usual = StorageSettings.defaults(
                 storage.durability(), Runtime.getRuntime().availableProcessors());
-        KeyLimits limits =
-                usual.replicas().keyLimits().withSiblings(storage.maxSiblings()).withLeafBytes(maxKeyBytes());
+        KeyLimits limits = usual.replicas()
+                .keyLimits()
+                .withSiblings(storage.maxSiblings())
+                .withLeafBytes(maxKeyBytes())
+                .withValueBytes(requests.maxValueBytes());
         return usual.with(usual.replicas()
                         .withKeyLimits(limits)
                         .with(storage.retention())

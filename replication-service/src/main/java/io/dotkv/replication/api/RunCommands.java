@@ -3,6 +3,7 @@ package io.dotkv.replication.api;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
+import io.dotkv.storage.api.Requests;
 import java.util.List;
 
 /**
@@ -23,7 +24,7 @@ public record RunCommands(
         List<Command> commands, Consistency level, CommandId id, long holder, boolean mayBeRetry, long deadlineNanos)
         implements Operation<List<Result<Executed>>> {
 
-    public static final long LATCH_MILLIS = 2_000;
+    public static final long LATCH_MILLIS = Requests.Execute.LATCH_MILLIS;
 
     /** The most commands of one operation. */
     public static final int MAX_COMMANDS = 256;

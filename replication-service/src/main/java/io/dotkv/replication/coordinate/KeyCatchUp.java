@@ -7,6 +7,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Requests;
@@ -31,12 +32,22 @@ public final class KeyCatchUp {
     /** Begins one for a write that the replica is to coordinate. */
     public static CompletionStage<Void> of(
             Operation.Write write, ReplicaClient replica, Topology topology, RequestPorts port) {
-        Key key = write.key();
+        return of(write.key(), write.level(), write.deadlineNanos(), replica, topology, port);
+    }
+
+    /** Begins one for a command that the replica is to run. */
+    public static CompletionStage<Void> of(
+            Key key, RunCommands commands, ReplicaClient replica, Topology topology, RequestPorts port) {
+        return of(key, commands.level(), commands.deadlineNanos(), replica, topology, port);
+    }
+
+    private static CompletionStage<Void> of(
+            Key key, Consistency level, long endNanos, ReplicaClient replica, Topology topology, RequestPorts port) {
         int replicas = topology.layout().replicas();
         long nowNanos = port.clock().monotonicNanos();
-        boolean needsQuorum = write.level() != Consistency.LOCAL_QUORUM
-                && write.level().required(replicas) >= Consistency.QUORUM.required(replicas);
-        long deadlineNanos = needsQuorum ? write.deadlineNanos() : nowNanos + (write.deadlineNanos() - nowNanos) / 2;
+        boolean needsQuorum =
+                level != Consistency.LOCAL_QUORUM && level.required(replicas) >= Consistency.QUORUM.required(replicas);
+        long deadlineNanos = needsQuorum ? endNanos : nowNanos + (endNanos - nowNanos) / 2;
         CompletableFuture<Void> end = new CompletableFuture<>();
         if (!port.admission().enter(0)) {
             end.complete(null);

@@ -110,6 +110,12 @@ final class WriteCoordination {
         return isReached() ? joined(effects, reached()) : effects;
     }
 
+    /** The write is durable at one replica, which has confirmed it with this fence. */
+    List<WriteEffect> executed(StampedWrite made, NodeId node, long told) {
+        note(told);
+        return goOn(made, List.of(node));
+    }
+
     /** Begins the round that follows an {@link WriteEffect.AskAgain}. */
     List<WriteEffect> askAgain(WriteEffect.AskAgain doubted) {
         fence = Math.max(fence, doubted.fence());
@@ -144,7 +150,8 @@ final class WriteCoordination {
             }
             if ((reachable >>> replica & 1) != 0) {
                 effects.add(new WriteEffect.Apply(replica, made.delta()));
-            } else if (candidates.fallbacks().containsKey(replica)) {
+            } else if (candidates.fallbacks().containsKey(replica)
+                    && made.delta().parts().isEmpty()) {
                 effects.add(new WriteEffect.Keep(replica, ownPartOf(made)));
             } else {
                 acks.failed(replica);

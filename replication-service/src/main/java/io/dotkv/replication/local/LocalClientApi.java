@@ -70,7 +70,7 @@ public final class LocalClientApi implements ClientApi {
                     Operation.Scan _,
                     Operation.Explain _,
                     FeedOperation<?> _ -> Result.refused(RESERVED);
-            case RunCommands _ -> Result.refused(RESERVED);
+            case RunCommands commands -> layer.run(commands);
             case StrictOperation<?> onGroup -> strict.begin(caller, onGroup);
             case LockOperation<?> lock -> locks.begin(lock);
             case BackupOperation<?> backup -> backups.begin(backup);

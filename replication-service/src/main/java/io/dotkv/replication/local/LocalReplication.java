@@ -2,6 +2,7 @@ package io.dotkv.replication.local;
 
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
@@ -19,12 +20,14 @@ import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.RequestCounters;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
+import io.dotkv.replication.command.PendingCommands;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.KeyCatchUp;
@@ -192,6 +195,14 @@ public final class LocalReplication implements Replication, AutoCloseable {
     @Override
     public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
         return read(read, (joined, current) -> joined.content(read));
+    }
+
+    /** Runs commands on ordinary keys. */
+    public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands commands) {
+        return PendingCommands.start(
+                commands,
+                requests,
+                (current, partition, replica) -> own != null && own.mayLag(current, partition, replica));
     }
 
     /** @param view what the client gets of a row */

@@ -8,6 +8,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -16,6 +17,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -193,6 +195,10 @@ public final class ReplicaClient {
         send(TracedCalls.nameOf(call), new Requests.Paxos(call), call.sizeBytes(), taker);
     }
 
+    public void execute(Requests.Execute request, Consumer<Outcome<List<Execution>>> taker) {
+        send("execute", request, request.sizeBytes(), taker);
+    }
+
     /** Has it keep a write for a replica on another node. */
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {
         send("keep hint", request, bytesOf(request.delta()), outcome -> {
@@ -270,6 +276,6 @@ public final class ReplicaClient {
     }
 
     private static long bytesOf(Delta delta) {
-        return 512 + Leaf.sizeBytes(delta.leaves());
+        return 512 + (delta.parts().isEmpty() ? Leaf.sizeBytes(delta.leaves()) : delta.weightBytes());
     }
 }

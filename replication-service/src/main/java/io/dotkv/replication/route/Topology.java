@@ -46,8 +46,10 @@ public final class Topology {
     private static final class ReplicaSet {
         private final ReplicaClient[] replicas;
         private final int readers;
+        private final List<ReplicaClient> ranked;
 
-        private ReplicaSet(ReplicaClient[] replicas, int readers) {
+        private ReplicaSet(ReplicaClient[] replicas, int readers, List<ReplicaClient> ranked) {
+            this.ranked = ranked;
             this.replicas = replicas;
             this.readers = readers;
         }
@@ -85,10 +87,33 @@ public final class Topology {
             int readers = layout().readersOf(partition).size();
             List<ReplicaClient> replicas = ownFirst(holders.subList(0, readers), byNode);
             replicas.addAll(ownFirst(holders.subList(readers, holders.size()), byNode));
-            set = new ReplicaSet(replicas.toArray(new ReplicaClient[0]), readers);
+            set = new ReplicaSet(replicas.toArray(new ReplicaClient[0]), readers, rank(partition));
             sets[partition.number()] = set;
         }
         return set;
+    }
+
+    private List<ReplicaClient> rank(PartitionId partition) {
+        int[] members = layout().placementOf(partition).readers().clone();
+        Arrays.sort(members);
+        List<NodeId> nodes = new ArrayList<>(layout().named(members));
+        if (members.length < agreement.state().members().size()) {
+            Collections.rotate(nodes, partition.number());
+        }
+        return nodes.stream().map(this::replica).toList();
+    }
+
+    /**
+     * The replicas that can run commands, in an order that is the same at all nodes. Where every member has every
+     * partition, one comes first for all, so that a pipeline of commands is one call. Otherwise they take turns.
+     */
+    public List<ReplicaClient> ranked(PartitionId partition) {
+        return setOf(partition).ranked;
+    }
+
+    /** Whether a partition has one replica. */
+    public boolean isAlone(PartitionId partition) {
+        return setOf(partition).replicas.length == 1;
     }
 
     public Agreement agreement() {
@@ -175,7 +200,8 @@ public final class Topology {
         };
     }
 
-    private boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
+    /** The same for a read or write of one partition. */
+    public boolean hasEnough(PartitionId partition, Consistency level, boolean isWrite) {
         ReplicaClient[] set = setOf(partition).replicas;
         if (!layout().placementOf(partition).isMoving() && level != Consistency.LOCAL_QUORUM) {
             // Every request asks this, and a scan for each partition: without making anything.

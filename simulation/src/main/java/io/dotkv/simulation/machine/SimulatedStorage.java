@@ -48,6 +48,12 @@ final class SimulatedStorage implements Storage {
                         it,
                         there -> new Requests.Apply(it.placement(), it.delta(), it.requestId(), there));
             case Requests.Paxos it -> it.answeredBy(paxos(it.call()));
+            case Requests.Execute it ->
+                send(
+                        "execute " + it.commands().getFirst().verb().name(),
+                        it,
+                        there -> new Requests.Execute(
+                                it.placement(), it.commands(), it.id(), it.holder(), it.mode(), there));
             case Requests.Scan it ->
                 send(
                         "scan",

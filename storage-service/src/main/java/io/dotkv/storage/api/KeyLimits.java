@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param siblings concurrent values at most. Default 100
  * @param leaves values, elements, fields and shares at most. Default 10,000
  * @param leafBytes of their paths and payloads together. Default 8 MiB
+ * @param valueBytes of a value that a command writes. Default 1 MiB
  */
-public record KeyLimits(int siblings, int leaves, int leafBytes) {
+public record KeyLimits(int siblings, int leaves, int leafBytes, int valueBytes) {
+
+    public KeyLimits(int siblings, int leaves, int leafBytes) {
+        this(siblings, leaves, leafBytes, 1 << 20);
+    }
+
     public KeyLimits {
         if (siblings < 1 || leaves < 1 || leafBytes < 1) {
             throw new IllegalArgumentException("a key has room for 1 value and 1 byte at least");
@@ -29,11 +35,15 @@ public record KeyLimits(int siblings, int leaves, int leafBytes) {
             "Read it, merge the values and put the result with the context of that read, or delete the key";
 
     public KeyLimits withSiblings(int most) {
-        return new KeyLimits(most, leaves, leafBytes);
+        return new KeyLimits(most, leaves, leafBytes, valueBytes);
     }
 
     public KeyLimits withLeafBytes(int most) {
-        return new KeyLimits(siblings, leaves, most);
+        return new KeyLimits(siblings, leaves, most, valueBytes);
+    }
+
+    public KeyLimits withValueBytes(int most) {
+        return new KeyLimits(siblings, leaves, leafBytes, most);
     }
 
     /** Why a put is refused that replaces what the context covers; null when it is not. */

@@ -1,5 +1,7 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
@@ -199,6 +201,38 @@ public final class Requests {
      */
     public record Mend(long placement, Key key, Row row, boolean acceptsLoss, long deadlineNanos)
             implements StorageCall.Timed<RowRepair> {}
+
+    /**
+     * Runs commands in order, each atomically, and stages their changes. The answer has the executions of the first
+     * ones, at least one, when all that they have seen and done is durable. The others have not begun.
+     *
+     * @param id of the first command
+     * @param holder the transaction that takes the latches of their keys; 0 for none
+     */
+    public record Execute(
+            long placement, List<Command> commands, CommandId id, long holder, Mode mode, long deadlineNanos)
+            implements StorageCall.Timed<List<Execution>> {
+
+        /** A latch ends so long after its holder has last touched it. */
+        public static final long LATCH_MILLIS = 2_000;
+
+        /**
+         * @param isNamed whether the changes are stored with their ids. Without other nodes and retries they need none
+         * @param isRemembered whether the replies are kept for a while, for retries
+         * @param mayBeRetry whether the commands may have run before
+         * @param acceptsLag whether a replica runs them although it may lack elements of their keys
+         */
+        public record Mode(boolean isNamed, boolean isRemembered, boolean mayBeRetry, boolean acceptsLag) {}
+
+        /** About how much memory it holds. */
+        public long sizeBytes() {
+            long bytes = 0;
+            for (Command command : commands) {
+                bytes += command.sizeBytes();
+            }
+            return bytes;
+        }
+    }
 
     /** A step of the protocol for strict keys. */
     public record Paxos(PaxosCall call) implements StorageCall<PaxosReply> {}

@@ -30,7 +30,13 @@ public sealed interface StorageCall<R>
 
     /** A call with a deadline of its own. */
     sealed interface Timed<R> extends StorageCall<R>
-            permits Requests.Read, Requests.Apply, Requests.Scan, Requests.Digest, Requests.Mend, Requests.KeepHint {
+            permits Requests.Read,
+                    Requests.Apply,
+                    Requests.Scan,
+                    Requests.Digest,
+                    Requests.Mend,
+                    Requests.KeepHint,
+                    Requests.Execute {
         long deadlineNanos();
     }
 }

@@ -1,11 +1,19 @@
 package io.dotkv.storage.api;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.ByteWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HexFormat;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +39,25 @@ public record WriteId(long firstHalf, long secondHalf) {
             CHARS.set(hashed, Integer.BYTES + Character.BYTES * index, requestId.charAt(index));
         }
         return hashOf(hashed);
+    }
+
+    /**
+     * The request id for one row of a write whose attempts may do different things. Attempts are compared step by step,
+     * so only those that write the same paths share an id. Empty for an empty id.
+     */
+    public static String ofShape(String requestId, Delta delta) {
+        if (requestId.isEmpty()) {
+            return "";
+        }
+        ByteWriter shape = new ByteWriter(128);
+        shape.writeBytes(Bytes.utf8(requestId));
+        Row row = new Row(delta.leaves(), DotSet.EMPTY);
+        for (Dot event : delta.events()) {
+            Optional<Leaf> leaf = row.leaf(event);
+            shape.writeByte(leaf.isPresent() ? 1 : 0);
+            leaf.ifPresent(made -> shape.writeBytes(made.path()));
+        }
+        return HexFormat.of().formatHex(hashOf(shape.toByteArray()).encode());
     }
 
     /** A name that no request has: of the last reset of a counter. */

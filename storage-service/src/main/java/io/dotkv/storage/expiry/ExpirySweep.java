@@ -3,9 +3,12 @@ package io.dotkv.storage.expiry;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.collection.CollectionPorts;
+import io.dotkv.storage.collection.CollectionSweep;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
@@ -34,6 +37,7 @@ public final class ExpirySweep {
 
     private final RowWriter rows;
     private final HistoryWriter history;
+    private final CollectionSweep collections;
     private final ExpiryIndex index;
     private final ExpiryNotices notices;
     private final Runnable reclaim;
@@ -45,9 +49,10 @@ public final class ExpirySweep {
     /** No mark is before this wall time; 0 while there are no marks. */
     private volatile long sweptMillis;
 
-    public ExpirySweep(RowWriter rows, HistoryWriter history, Engine engine, EngineKeys keys) {
-        this.rows = rows;
-        this.history = history;
+    public ExpirySweep(CollectionPorts ports, Engine engine, EngineKeys keys) {
+        this.rows = ports.rows();
+        this.history = ports.history();
+        this.collections = new CollectionSweep(ports);
         this.index = new ExpiryIndex(keys, engine);
         this.notices = new ExpiryNotices(rows::row, engine, keys);
         this.reclaim = () -> engine.reclaim(keys.start(), keys.end());
@@ -112,11 +117,24 @@ public final class ExpirySweep {
             spent++;
             long againMillis;
             try {
-                againMillis = mark.millis() == ExpiryIndex.RESTATE && !KeySpace.isGroup(mark.key())
-                        ? restate(own, mark.key())
-                        : expire(own, mark.key(), nowMillis, passedMillis);
+                ElementRows collection = ElementRows.of(mark.key());
+                if (collection != null && collection.isControl(mark.key())) {
+                    CollectionSweep.Progress progress = collections.step(
+                            collection,
+                            mark.millis(),
+                            new CollectionSweep.Turn(own, nowMillis, passedMillis, limit, onDamage));
+                    spent += progress.rows();
+                    removed += progress.rows();
+                    againMillis = progress.againMillis();
+                } else if (mark.millis() == ExpiryIndex.RESTATE && !KeySpace.isGroup(mark.key())) {
+                    againMillis = restate(own, mark.key());
+                } else {
+                    againMillis = expire(own, mark.key(), nowMillis, passedMillis);
+                }
             } catch (DamagedRowException e) {
                 onDamage.accept(e.key());
+                againMillis = passedMillis + RETRY_MILLIS;
+            } catch (DamagedDataException e) {
                 againMillis = passedMillis + RETRY_MILLIS;
             }
             index.move(mark.key(), mark.millis(), againMillis);

@@ -78,6 +78,7 @@ public final class RemoteStorage implements Storage {
             case Requests.Read it -> it.answeredBy(streamed(PendingCall.read(it)));
             case Requests.Apply it -> it.answeredBy(streamed(PendingCall.apply(it)));
             case Requests.Paxos it -> it.answeredBy(streamed(PendingCall.paxos(it.call())));
+            case Requests.Execute it -> it.answeredBy(streamed(PendingCall.execute(it)));
             case Requests.Assume it ->
                 changing(
                         it,

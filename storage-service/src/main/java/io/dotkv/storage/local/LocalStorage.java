@@ -70,6 +70,7 @@ public final class LocalStorage implements Storage {
     private final HintStore hints;
     private final PaxosCalls paxos;
     private final RoomCheck room;
+    private final CommandCalls commands;
     private final Quarantine quarantine = new Quarantine();
     private final ChangeSignal signal = new ChangeSignal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -114,6 +115,7 @@ public final class LocalStorage implements Storage {
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released());
         this.room = new RoomCheck(engine);
+        this.commands = new CommandCalls(quarantine, room);
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);
@@ -135,6 +137,10 @@ public final class LocalStorage implements Storage {
             case Requests.Paxos it -> {
                 copies.request();
                 yield it.answeredBy(unlessClosed(state -> paxos.call(state, it.call())));
+            }
+            case Requests.Execute it -> {
+                copies.request();
+                yield it.answeredBy(unlessClosed(state -> commands.call(state, it)));
             }
             case Requests.Assume it -> it.answeredBy(assume(it.assignment()));
             case Requests.DueGroups it -> it.answeredBy(answer(state -> done(PaxosCalls.dueGroups(state))));

@@ -3,6 +3,7 @@ package io.dotkv.storage.local;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
@@ -15,6 +16,8 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.collection.LargeUpdates;
+import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -88,11 +91,16 @@ final class MutateTask implements Task {
                             .meets(request.key(), put, shard.clock().wallMillis())) {
                 return refused(state.refuse(Refusal.Reason.CONDITION_FAILED, "its condition does not hold"));
             }
-            stamped = known.isEmpty() ? mutate(name) : replica.localWrites().repeat(known, request.key());
+            stamped = known.isEmpty()
+                    ? mutate(name)
+                    : replica.localWrites().repeat(known, request.key(), request.mutation());
             durableFirst = !known.isEmpty() || mustNotRepeat();
             return replica;
         } catch (DamagedRowException e) {
             quarantine.note(e.key());
+            return refused(state.damaged(e));
+        } catch (NotServedException e) {
+            e.damaged().ifPresent(quarantine::note);
             return refused(state.damaged(e));
         } catch (ImpossibleChangeException e) {
             return refused(state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, String.valueOf(e.getMessage())));
@@ -105,19 +113,27 @@ final class MutateTask implements Task {
     }
 
     private StampedWrite mutate(@Nullable WriteId name) throws DamagedRowException, ImpossibleChangeException {
-        return switch (request.mutation()) {
-            case Mutation.Replace<DotSet> replace ->
-                replica.localWrites().replace(actor, shard.nextTime(), request.key(), replace, name);
-            case Mutation.Typed<DotSet> typed ->
-                replica.localWrites()
-                        .update(
-                                actor,
-                                shard.nextTime(),
-                                shard.clock().wallMillis(),
+        HybridTime time = shard.nextTime();
+        boolean isOfKeyRow = request.payload().isPresent()
+                || request.context().isPresent()
+                || (request.mutation() instanceof Mutation.Typed<DotSet>(Update update) && update.isRestore());
+        StampedWrite large = isOfKeyRow
+                ? null
+                : replica.localWrites()
+                        .mutateLarge(
                                 request.key(),
-                                typed.update(),
-                                name);
-        };
+                                request.mutation(),
+                                new LargeUpdates.Origin(
+                                        actor, time, shard.clock().wallMillis(), request.requestId()));
+        return large != null
+                ? large
+                : switch (request.mutation()) {
+                    case Mutation.Replace<DotSet> replace ->
+                        replica.localWrites().replace(actor, time, request.key(), replace, name);
+                    case Mutation.Typed<DotSet> typed ->
+                        replica.localWrites()
+                                .update(actor, time, shard.clock().wallMillis(), request.key(), typed.update(), name);
+                };
     }
 
     private @Nullable Replica refused(Refusal refusal) {

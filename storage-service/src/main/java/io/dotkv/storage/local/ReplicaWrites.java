@@ -1,13 +1,13 @@
 package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowRepair;
-import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -53,8 +53,7 @@ final class ReplicaWrites {
             return Outcome.refused(refusal);
         }
         // A write is confirmed here only when it is certain to be here; a repair repeats what is old.
-        WriteId name = WriteId.of(request.requestId(), delta.key());
-        if (found.replica().replicatedWrites().apply(delta, name) < 0) {
+        if (found.replica().replicatedWrites().applyWhole(delta, request.requestId()) < 0) {
             return Outcome.refused(found.state().retired());
         }
         found.shard().observe(delta);
@@ -121,6 +120,15 @@ final class ReplicaWrites {
         }
         if (found.shard().isExpired(deadlineNanos)) {
             return found.state().expired();
+        }
+        for (Delta part : delta.parts()) {
+            ElementRows collection = ElementRows.of(part.key());
+            Refusal refusal = collection == null || !collection.owner().equals(delta.key())
+                    ? found.state().refuse(Refusal.Reason.NOT_UNDERSTOOD, "a part of the write is of another key")
+                    : refusal(found, part, placement, deadlineNanos);
+            if (refusal != null) {
+                return refusal;
+            }
         }
         Optional<Delta> history = delta.history();
         if (history.isPresent()

@@ -99,6 +99,11 @@ final class RoomCheck {
         return isDiskFull ? Level.NO_DISK : above >= step ? Level.OVERFULL : Level.FULL;
     }
 
+    /** Whether clients may add data. */
+    boolean isLeft() {
+        return level() == Level.ROOM;
+    }
+
     /** Why a mutation is refused; null when it is not. */
     @Nullable
     Refusal refusal(StorageState state, Requests.Mutate request) {
@@ -193,6 +198,7 @@ final class RoomCheck {
         List<Leaf> replaced = covered(stored, delta.context());
         return !replaced.isEmpty()
                 && delta.history().isEmpty()
+                && delta.parts().stream().allMatch(part -> part.leaves().isEmpty())
                 && Leaf.sizeBytes(delta.leaves()) - Leaf.sizeBytes(replaced) <= RECORD_BYTES;
     }
 

@@ -14,11 +14,14 @@ import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.collection.CollectionPorts;
+import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RowSummary;
@@ -35,13 +38,15 @@ import org.jspecify.annotations.Nullable;
 public final class LocalWrites {
     private final RowWriter rows;
     private final HistoryWriter history;
-    private final PeerProgress peers;
+    private final CollectionPorts.Peers peers;
+    private final LargeUpdates large;
     private final KeyLimits limits;
 
-    LocalWrites(RowWriter rows, HistoryWriter history, PeerProgress peers, KeyLimits limits) {
-        this.rows = rows;
-        this.history = history;
-        this.peers = peers;
+    LocalWrites(CollectionPorts ports, KeyLimits limits) {
+        this.rows = ports.rows();
+        this.history = ports.history();
+        this.peers = ports.peers();
+        this.large = new LargeUpdates(ports, limits);
         this.limits = limits;
     }
 
@@ -104,7 +109,7 @@ public final class LocalWrites {
             Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
-        Update understood = peers.allJoinRenewals() ? update : update.renewingByCopy();
+        Update understood = peers.areUpgraded() ? update : update.renewingByCopy();
         Draft draft = understood.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
         // Concurrent writes can have made a row of a backup larger than the limits.
         if (!update.isRestore()) {
@@ -117,6 +122,36 @@ public final class LocalWrites {
             rows.writes().took(name, Addition.of(update));
         }
         return made;
+    }
+
+    /**
+     * Stages a delete or an update that concerns element rows, or needs them because the key's row is full. Returns
+     * null for any other mutation.
+     *
+     * @throws NotServedException when one of those rows is damaged
+     */
+    public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
+            throws DamagedRowException, ImpossibleChangeException {
+        Row before = rows.row(key);
+        boolean hasHead = LargeCollections.hasHead(before);
+        Delta delta = switch (mutation) {
+            case Mutation.Replace<DotSet> _ -> hasHead ? large.delete(key, before, origin) : null;
+            case Mutation.Typed<DotSet>(Update update) -> {
+                boolean isFull = overflows(key, before, update, origin) && large.maySpill(key, update);
+                yield hasHead || isFull ? large.update(key, before, update, isFull, origin) : null;
+            }
+        };
+        return delta == null ? null : StampedWrite.of(delta, before.liveAt(origin.nowMillis()), rows.row(key));
+    }
+
+    private boolean overflows(Key key, Row before, Update update, LargeUpdates.Origin origin)
+            throws ImpossibleChangeException {
+        if (before.leaves().size() + update.steps().size() <= limits.leaves() || update.isRenewal()) {
+            return false;
+        }
+        Draft draft = update.draft(
+                key, before.fill(rows.clock()), rows.next(origin.own()), origin.time(), origin.nowMillis());
+        return draft.leaves().size() > Math.max(limits.leaves(), before.leaves().size());
     }
 
     private StampedWrite join(Delta write, Row before, HybridTime time, @Nullable WriteId name) {
@@ -153,6 +188,11 @@ public final class LocalWrites {
     }
 
     /** The events of an earlier try for the same key, as the whole row that their effect is part of. */
+    public StampedWrite repeat(List<Dot> dots, Key key, Mutation<DotSet> mutation) throws DamagedRowException {
+        return new StampedWrite(repeat(dots, key).delta().withParts(large.rowsOf(key, mutation)), 0, true);
+    }
+
+    /** The same for a write of one row. */
     public StampedWrite repeat(List<Dot> dots, Key key) throws DamagedRowException {
         Row filled = rows.row(key).fill(rows.clock());
         DotSet context = filled.context().union(DotSet.of(dots));

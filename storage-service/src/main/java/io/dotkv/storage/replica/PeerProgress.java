@@ -3,6 +3,7 @@ package io.dotkv.storage.replica;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
+import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.storage.replica.store.RenewingPeers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A sample is a reference to an immutable clock; a sample and a report cost one comparison, and nothing looks at
  * data. Any thread.
  */
-public final class PeerProgress {
+public final class PeerProgress implements CollectionPorts.Peers {
     private static final long SAMPLE_NANOS = 1_000_000_000L;
 
     /** What has been here for so long and is not there is missing, and not on its way. */
@@ -139,6 +140,11 @@ public final class PeerProgress {
         }
     }
 
+    @Override
+    public boolean areUpgraded() {
+        return allJoinRenewals();
+    }
+
     /** Whether all other replicas are known to join renewals. */
     synchronized boolean allJoinRenewals() {
         return knowsOthers && renewing.include(others);
@@ -205,7 +211,8 @@ public final class PeerProgress {
     }
 
     /** The same with the events of retired actors, which all peers have. */
-    DotSet everywhere(DotSet clock) {
+    @Override
+    public DotSet everywhere(DotSet clock) {
         return confirmed(clock).union(clock.wholeBoots());
     }
 

@@ -11,6 +11,9 @@ import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.PartitionBallot;
+import io.dotkv.storage.collection.CollectionPorts;
+import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.ElementIndexes;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.feed.history.HistorySweep;
@@ -64,6 +67,8 @@ public final class Replica {
     private final ExpirySweep expiry;
     private final RenewingPeers renewing;
     private final GroupProposer proposer;
+    private final ElementIndexes indexes;
+    private final CommandRunner commands;
     private final ReadView readers;
     private volatile boolean abandoned;
     private volatile boolean forgotten;
@@ -97,14 +102,19 @@ public final class Replica {
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine);
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
-        this.expiry = new ExpirySweep(rows, history, engine, store.keys());
+        this.renewing = new RenewingPeers(engine, store.keys());
+        PeerProgress peers = new PeerProgress(renewing);
+        this.indexes = new ElementIndexes(rows, engine, store.keys());
+        rows.staging().listen(indexes);
+        CollectionPorts collections = new CollectionPorts(rows, indexes, history, peers);
+        this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
+        this.expiry = new ExpirySweep(collections, engine, store.keys());
         this.proposer = new GroupProposer(rows);
         HistorySweep excess =
                 new HistorySweep(store, engine, rows, settings.history().partitionBytes());
-        this.renewing = new RenewingPeers(engine, store.keys());
-        this.maintenance = new ReplicaMaintenance(
-                rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), new PeerProgress(renewing));
-        this.localWrites = new LocalWrites(rows, history, maintenance.peers(), settings.keyLimits());
+        this.maintenance =
+                new ReplicaMaintenance(rows, retirement, catchUp, new ReplicaMaintenance.Sweeps(expiry, excess), peers);
+        this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.readers = new ReadView(engine, store, present());
     }
 
@@ -282,6 +292,11 @@ public final class Replica {
         return localWrites;
     }
 
+    /** Runs the commands of clients. */
+    public CommandRunner commands() {
+        return commands;
+    }
+
     /** What other replicas send. */
     public ReplicatedWrites replicatedWrites() {
         return replicatedWrites;
@@ -326,11 +341,13 @@ public final class Replica {
                 && !catchUp.isVoteChanging()
                 && !life.placement().isChanging()
                 && !renewing.isChanged()
+                && !indexes.isChanged()
                 && !retired.isChanged()) {
             return false;
         }
         mustSync = retired.isChanged() || log.raisesFloor() || staging.hasGroups();
         staging.strip(log.clock());
+        indexes.addTo(batch, expiry.index());
         staging.addTo(batch, store.keys(), expiry.index());
         rows.writes().addTo(batch);
         rows.answers().addTo(batch);
@@ -363,6 +380,7 @@ public final class Replica {
         Staging staging = rows.staging();
         Set<Key> changed = staging.hasGroups() ? staging.keys() : Set.of();
         staging.clear();
+        indexes.written();
         rows.writes().written();
         catchUp.written();
         readers.show(present());

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.WriteId;
@@ -61,6 +62,19 @@ public final class ReplicatedWrites {
         return name != null && rows.plainPuts().apply(delta, name) ? 1 : applyByJoin(delta, name);
     }
 
+    /** Stages the write of another replica's client, with its parts. Returns as {@link #apply(Delta)}. */
+    public int applyWhole(Delta write, String requestId) throws DamagedRowException {
+        for (Delta part : write.parts()) {
+            if (applyByJoin(
+                            part,
+                            part.events().isEmpty() ? null : WriteId.of(WriteId.ofShape(requestId, part), part.key()))
+                    < 0) {
+                return -1;
+            }
+        }
+        return apply(write, WriteId.of(requestId, write.key()));
+    }
+
     /** The same for any delta. */
     int applyByJoin(Delta delta, @Nullable WriteId name) throws DamagedRowException {
         if (name != null && retirement.areRetired(delta.events())) {
@@ -72,7 +86,7 @@ public final class ReplicatedWrites {
         if (delta.history().isPresent() && rows.apply(delta.history().get()) < 0) {
             return -1;
         }
-        if (name != null || !delta.key().isReserved()) {
+        if (name != null || !delta.key().isReserved() || ElementRows.of(delta.key()) != null) {
             rows.writeIds().begin(delta, name);
         }
         try {

@@ -64,6 +64,7 @@ public final class Shard {
     private volatile IntConsumer onCommit = _ -> {};
     private volatile boolean stopping;
     private volatile boolean finished;
+    private volatile boolean isBusy;
 
     public Shard(Engine engine, ShardSettings settings, EngineHealth engineHealth, Clock clock, ShardDriver driver) {
         this.engine = engine;
@@ -175,6 +176,16 @@ public final class Shard {
         return !taken.isEmpty() || !queue.isEmpty();
     }
 
+    /** Whether all that was submitted is visible to readers. Any thread. */
+    public boolean isIdle() {
+        return queue.isEmpty() && !isBusy;
+    }
+
+    /** The running task has changed a further replica. Tasks only. */
+    public void alsoChanged(Replica replica) {
+        changed.add(replica);
+    }
+
     /** How many tasks wait. Any thread. */
     public int queued() {
         return queue.size();
@@ -182,6 +193,7 @@ public final class Shard {
 
     /** Takes what waits and computes it; whether something was staged, which is then to be committed. */
     public boolean compute() {
+        isBusy = true;
         if (taken.isEmpty()) {
             queue.drainTo(taken, BATCH_TASKS);
         }
@@ -200,6 +212,7 @@ public final class Shard {
             next = taken.size();
         }
         taken.subList(0, next).clear();
+        isBusy = !begun.isEmpty() || !taken.isEmpty();
         return !begun.isEmpty();
     }
 
@@ -224,6 +237,7 @@ public final class Shard {
             taken.clear();
             return;
         }
+        isBusy = !taken.isEmpty();
         tellBegun(Task::durable);
         onChange.run();
         onCommit.accept(begun.size());

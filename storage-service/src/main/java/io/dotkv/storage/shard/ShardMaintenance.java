@@ -44,9 +44,10 @@ final class ShardMaintenance {
     void own(Collection<Replica> owned) {
         List<Replica> before = replicas;
         replicas = List.copyOf(owned);
-        before.stream()
-                .filter(replica -> !owned.contains(replica))
-                .forEach(replica -> replica.proposer().waits().endAll());
+        before.stream().filter(replica -> !owned.contains(replica)).forEach(replica -> {
+            replica.proposer().waits().endAll();
+            replica.commands().latches().endAll();
+        });
     }
 
     /** In how many nanoseconds the next portion is due; 0 or less when it is. */
@@ -84,6 +85,7 @@ final class ShardMaintenance {
             replica.maintenance().prune();
             replica.maintenance().forgetOldWrites(clock.monotonicNanos());
             replica.maintainGroups(clock);
+            replica.commands().latches().endDue(clock.monotonicNanos());
         }
         boolean hasMoreNotices = tellExpired(owned);
         int unexpired = EXPIRY_ROWS;

@@ -36,6 +36,7 @@ import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.grpc.packed.PackedFrame;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,7 +111,7 @@ public final class Messages {
             while (random.nextInt(2) == 0 && fields.size() < Place.MAX_DEPTH) {
                 fields.add(name(random));
             }
-            List<DataType> types = List.of(DataType.values());
+            List<DataType> types = List.copyOf(EnumSet.range(DataType.REGISTER, DataType.MAP));
             DataType type = types.get(random.nextInt(types.size()));
             TypeChange change = random.nextInt(5) == 0 ? new TypeChange.Clear() : change(type, random);
             steps.add(new Step(new Place(fields, type), change));
@@ -120,6 +121,7 @@ public final class Messages {
 
     private static TypeChange change(DataType type, RandomSource random) {
         return switch (type) {
+            case SORTED_SET, LIST -> throw new IllegalArgumentException("no update changes a " + type);
             case REGISTER ->
                 random.nextInt(2) == 0
                         ? new TypeChange.Put(Samples.bytes(random, 20))

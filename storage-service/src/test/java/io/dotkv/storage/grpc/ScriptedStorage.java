@@ -66,6 +66,7 @@ class ScriptedStorage implements Storage {
     @Override
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
         return switch (call) {
+            case Requests.Execute it -> throw new UnsupportedOperationException("no script has commands");
             case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> it.answeredBy(apply(it));
             case Requests.Paxos _ -> throw new UnsupportedOperationException();

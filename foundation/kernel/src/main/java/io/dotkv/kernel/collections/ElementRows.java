@@ -34,6 +34,11 @@ public record ElementRows(Key owner, Kind kind) {
         return KINDS;
     }
 
+    /** Whether a key can have such rows. Commands take no others. */
+    public static boolean mayOwn(Key key) {
+        return key.bytes().length() <= MAX_OWNER_BYTES && !key.isReserved();
+    }
+
     /** The collection of a control row or an element row; null for any other key. */
     public static @Nullable ElementRows of(Key row) {
         byte[] bytes = row.bytes().array();

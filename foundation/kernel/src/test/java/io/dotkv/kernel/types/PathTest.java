@@ -15,6 +15,7 @@ import io.dotkv.kernel.testkit.Samples;
 import io.dotkv.kernel.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +120,7 @@ class PathTest {
         for (int index = 0; index < depth; index++) {
             fields.add(name(random));
         }
-        List<DataType> types = new ArrayList<>(List.of(DataType.values()));
+        List<DataType> types = new ArrayList<>(List.copyOf(EnumSet.range(DataType.REGISTER, DataType.MAP)));
         // A map has no leaves.
         types.remove(DataType.MAP);
         DataType type = types.get(random.nextInt(types.size()));

@@ -15,6 +15,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
 final class TypedHistory {
     static final Key KEY = Key.of("cart");
 
-    private static final DataType[] TYPES = DataType.values();
+    private static final DataType[] TYPES =
+            EnumSet.range(DataType.REGISTER, DataType.MAP).toArray(DataType[]::new);
 
     private final RandomSource random;
     private final Fault fault;

@@ -83,10 +83,11 @@ public final class StorageAnswerCodec {
                 .setReplaced(assignment.replaced())
                 .setRepeated(assignment.repeated());
         delta.history().ifPresent(record -> message.setHistory(AlgebraCodec.encode(record)));
+        delta.parts().forEach(part -> message.addParts(AlgebraCodec.encode(part)));
         if (delta.events().size() > 1) {
             message.setDots(delta.events().size());
         }
-        if (assignment.repeated() || isUpdate) {
+        if (assignment.repeated() || isUpdate || !delta.parts().isEmpty()) {
             return message.setRow(AlgebraCodec.encode(new Row(delta.leaves(), delta.context())))
                     .build();
         }
@@ -105,7 +106,8 @@ public final class StorageAnswerCodec {
     public static StampedWrite decode(Assigned assigned, Requests.Mutate request) throws MalformedException {
         List<Dot> dots = dots(assigned);
         try {
-            Delta delta = delta(assigned, request, dots);
+            Delta delta = delta(assigned, request, dots)
+                    .withParts(AlgebraCodec.decodeAll(assigned.getPartsList(), AlgebraCodec::decode));
             return new StampedWrite(
                     assigned.hasHistory() ? delta.withHistory(AlgebraCodec.decode(assigned.getHistory())) : delta,
                     StorageRequestCodec.notNegative("replaced", assigned.getReplaced()),
@@ -122,7 +124,8 @@ public final class StorageAnswerCodec {
         }
         int count = assigned.getDots();
         // A restored row takes a dot for each of its leaves.
-        int most = Math.max(Update.MAX_STEPS, assigned.getRow().getLeavesCount());
+        int most = Math.max(
+                Update.MAX_STEPS + assigned.getPartsCount(), assigned.getRow().getLeavesCount());
         if (count < 0 || count > most || first.counter() > Long.MAX_VALUE - most - 1) {
             throw new MalformedException("a mutation takes at most " + most + " dots, not "
                     + Integer.toUnsignedString(count) + " from " + first + " on");
@@ -135,7 +138,7 @@ public final class StorageAnswerCodec {
     }
 
     private static Delta delta(Assigned assigned, Requests.Mutate request, List<Dot> dots) throws MalformedException {
-        if (assigned.getRepeated() || request.mutation() instanceof Mutation.Typed) {
+        if (assigned.getRepeated() || request.mutation() instanceof Mutation.Typed || assigned.getPartsCount() > 0) {
             Row row = AlgebraCodec.decode(assigned.getRow());
             return new Delta(request.key(), row.leaves(), row.context(), dots);
         }

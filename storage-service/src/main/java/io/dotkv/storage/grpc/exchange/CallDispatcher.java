@@ -7,6 +7,7 @@ import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.grpc.codec.CommandCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.TimeLimits;
@@ -82,6 +83,16 @@ final class CallDispatcher {
                                     call.getPaxos(),
                                     limits.deadline(call.getPaxos().getTimeoutMicros(), now))))
                             .whenComplete(answer::ofPaxos);
+                case EXECUTE -> {
+                    if (lateNanos > LATE_NANOS) {
+                        answer.late(lateNanos);
+                    } else {
+                        storage.call(CommandCodec.decode(
+                                        call.getExecute(),
+                                        limits.deadline(call.getExecute().getTimeoutMicros(), now)))
+                                .whenComplete(answer::ofExecute);
+                    }
+                }
                 case MUTATE -> {
                     Requests.Mutate mutation = StorageRequestCodec.decode(
                             call.getMutate(), limits.deadline(call.getMutate().getTimeoutMicros(), now));

@@ -6,6 +6,7 @@ import io.dotkv.kernel.trace.Span;
 import io.dotkv.proto.storage.v1.Lost;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -13,11 +14,13 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.grpc.codec.CommandCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.packed.HeldValues;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.wire.AlgebraCodec;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +62,19 @@ final class ExchangeReply {
     }
 
     void ofPaxos(@Nullable Outcome<PaxosReply> outcome, @Nullable Throwable failure) {
-        answer(outcome, failure, ExchangeReply::paxos);
+        answer(
+                outcome,
+                failure,
+                (reply, step) ->
+                        reply.orLost(reply().setPaxos(PaxosCodec.encode(step)).build()));
+    }
+
+    void ofExecute(@Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
+        answer(
+                outcome,
+                failure,
+                (reply, done) -> reply.orLost(
+                        reply().setExecuted(CommandCodec.encode(done)).build()));
     }
 
     private <T> void answer(
@@ -72,9 +87,8 @@ final class ExchangeReply {
         }
     }
 
-    private void paxos(PaxosReply answer) {
-        Reply reply = reply().setPaxos(PaxosCodec.encode(answer)).build();
-        if (stream.hasRoomFor(reply.getSerializedSize())) {
+    private void orLost(Reply reply) {
+        if (reply.getSerializedSize() <= stream.maxReplyBytes() && stream.hasRoomFor(reply.getSerializedSize())) {
             last(reply);
         } else {
             lost("too many response bytes are queued for the caller");

@@ -8,6 +8,7 @@ import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -68,6 +69,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     public static SingleCall<PaxosReply> paxos(PaxosCall request) {
         return new SingleCall.OfPaxos(request);
+    }
+
+    public static SingleCall<List<Execution>> execute(Requests.Execute request) {
+        return new SingleCall.OfExecute(request);
     }
 
     final long deadlineNanos() {
@@ -151,7 +156,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
             case ASSIGNED -> assigned(reply);
             case REFUSAL -> refuse(StorageAnswerCodec.decode(reply.getRefusal()));
             case LOST -> unknown(reply.getLost().getDetail());
-            case ROW, PAXOS, DURABLE, ANSWER_NOT_SET -> done(reply);
+            case ROW, PAXOS, EXECUTED, DURABLE, ANSWER_NOT_SET -> done(reply);
         }
     }
 

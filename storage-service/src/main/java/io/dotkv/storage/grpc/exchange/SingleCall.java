@@ -5,17 +5,20 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.grpc.codec.CommandCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import io.dotkv.wire.AlgebraCodec;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +129,9 @@ public abstract sealed class SingleCall<T> extends PendingCall {
         }
 
         @Override
+        @Nullable
         PackedRecord pack(long nowNanos) {
-            return PackedCodec.encode(id(), request, nowNanos);
+            return request.delta().parts().isEmpty() ? PackedCodec.encode(id(), request, nowNanos) : null;
         }
 
         @Override
@@ -139,6 +143,43 @@ public abstract sealed class SingleCall<T> extends PendingCall {
         @Override
         void confirmed(Outcome<Confirmation> done) {
             end(done);
+        }
+    }
+
+    static final class OfExecute extends SingleCall<List<Execution>> {
+
+        private final Requests.Execute request;
+
+        OfExecute(Requests.Execute request) {
+            super(request.deadlineNanos());
+            this.request = request;
+        }
+
+        private OfExecute(OfExecute former) {
+            super(former);
+            request = former.request;
+        }
+
+        @Override
+        boolean mayMove() {
+            return !isHandedOver();
+        }
+
+        @Override
+        @Nullable
+        PendingCall moved() {
+            return mayMove() ? new OfExecute(this) : null;
+        }
+
+        @Override
+        Call.Builder encode(Call.Builder call, long nowNanos) {
+            return call.setExecute(CommandCodec.encode(request, nowNanos));
+        }
+
+        @Override
+        void done(Reply reply) throws MalformedException {
+            require(Reply.AnswerCase.EXECUTED, reply);
+            end(Outcome.done(CommandCodec.decode(reply.getExecuted(), request)));
         }
     }
 

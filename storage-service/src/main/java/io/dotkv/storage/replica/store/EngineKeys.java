@@ -35,6 +35,8 @@ import java.util.Optional;
  * 14                        how far a full answer to a pull was applied
  * 15 time, key              mark of a row in which something is due then
  * 16                        nodes whose replicas join renewals
+ * 17 key of a control row   what is derived from the element rows of a large collection
+ * 18 the same key, order    digest of the name of an element of a large sorted set or list
  * 254 (partition 65,535)    node, id: a write that is kept for a replica on another node
  * 255 (partition 65,535)    id of the storage
  * </pre>
@@ -54,6 +56,8 @@ public final class EngineKeys extends RebuildKeys {
     private static final byte RESUME = 14;
     private static final byte DUE = 15;
     private static final byte RENEWING = 16;
+    private static final byte ELEMENT_INDEX = 17;
+    private static final byte ELEMENT_ORDER = 18;
     private static final int LOG_BYTES = HEADER + 16;
 
     public EngineKeys(PartitionId partition) {
@@ -183,6 +187,19 @@ public final class EngineKeys extends RebuildKeys {
 
     byte[] renewing() {
         return place(RENEWING, 0).array();
+    }
+
+    public byte[] elementIndex(Key control) {
+        return place(ELEMENT_INDEX, control.bytes().length())
+                .put(control.bytes().array())
+                .array();
+    }
+
+    /** What the entries in the order of a large collection begin with. */
+    public byte[] elementOrder(Key control) {
+        return place(ELEMENT_ORDER, control.bytes().length())
+                .put(control.bytes().array())
+                .array();
     }
 
     public byte[] resume() {

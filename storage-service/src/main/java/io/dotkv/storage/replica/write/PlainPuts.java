@@ -35,6 +35,11 @@ public final class PlainPuts {
         return isSettled(key) ? staging.summaries().get(key) : null;
     }
 
+    /** The same from the row, which was just read. */
+    public @Nullable RowSummary summary(Key key, Row row) {
+        return isSettled(key) ? RowSummary.of(row) : null;
+    }
+
     /** Whether the engine and the clock say all about a key. */
     private boolean isSettled(Key key) {
         return !staging.changes(key) && rows.answers().areNone();
@@ -75,7 +80,8 @@ public final class PlainPuts {
     private boolean isNewPut(Delta write) {
         if (write.leaves().size() != 1
                 || write.events().size() != 1
-                || write.history().isPresent()) {
+                || write.history().isPresent()
+                || !write.parts().isEmpty()) {
             return false;
         }
         Leaf value = write.leaves().getFirst();

@@ -9,6 +9,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Renewal;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
@@ -233,10 +234,12 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     /**
      * Whether the delta is a new value that replaces the row, whatever the row holds. Values only: readers tell a batch
-     * that is being written from the row that it overwrites by the new leaf.
+     * that is being written from the row that it overwrites by the new leaf. The index of a large collection needs the
+     * old row.
      */
     private boolean overwritesUnread(Delta delta) {
         return delta.leaves().size() == 1
+                && !delta.key().bytes().startsWith(ElementRows.PREFIX)
                 && !clock().contains(delta.leaves().getFirst().dot())
                 && !staging.changes(delta.key())
                 && answers.areNone()

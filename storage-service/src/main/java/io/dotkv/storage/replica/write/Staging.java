@@ -38,6 +38,15 @@ public final class Staging {
     private boolean hasResiduals;
     private long newBytes;
 
+    private Listener listener = (_, _, _) -> {};
+
+    /** Sees each change of a row when it is staged. */
+    public interface Listener {
+
+        /** @param before null if it was not read */
+        void changed(Key key, @Nullable Row before, Row after);
+    }
+
     /** An event, the key it was for, and the name by which it was asked for. */
     private record Event(Dot dot, Key key, @Nullable WriteId name) {}
 
@@ -48,6 +57,10 @@ public final class Staging {
     Staging(RecentWrites memory, SiblingCount siblings) {
         this.memory = memory;
         this.siblings = siblings;
+    }
+
+    public void listen(Listener other) {
+        listener = other;
     }
 
     public boolean isEmpty() {
@@ -108,6 +121,7 @@ public final class Staging {
                     earlier != null ? earlier.to(after) : new RowChange(present, null, hadResidual, after),
                     hadResidual,
                     valuesOf(present));
+            listener.changed(key, present, after);
         }
     }
 
@@ -119,11 +133,13 @@ public final class Staging {
     void overwrite(Key key, @Nullable RowSummary old, Row after) {
         Row before = old != null && old.dot() == null ? Row.EMPTY : null;
         put(key, new RowChange(before, old, false, after), false, 0);
+        listener.changed(key, before, after);
     }
 
     /** Replaces a row that is not changed yet and cannot be read, but may be marked for a residual context. */
     void replaceDamaged(Key key, boolean isMarked, Row after) {
         put(key, new RowChange(null, null, isMarked, after), isMarked, 0);
+        listener.changed(key, null, after);
     }
 
     private void put(Key key, RowChange change, boolean had, int valuesBefore) {

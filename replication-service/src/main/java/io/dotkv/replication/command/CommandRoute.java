@@ -1,0 +1,111 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.engine.Room;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the replica that runs the next command of an operation. All coordinators choose the same one while they agree
+ * on who is reachable, and so commands on one key run one after the other. Nothing else depends on that.
+ *
+ * <p>It passes a replica over only if that is gone or cannot serve, never because it is slow. One thread at a time.
+ */
+final class CommandRoute {
+
+    /** These remove what they find, so an attempt at another replica could remove more than the reply shows. */
+    private static final Set<String> BY_POSITION =
+            Set.of("lpop", "rpop", "spop", "zpopmin", "zpopmax", "ltrim", "lrem", "zremrangebyrank", ".pop");
+
+    /** What follows a call that did not succeed. */
+    enum Next {
+        /** Another replica, or the same with other terms. */
+        AT_ONCE,
+        AFTER_PAUSE,
+        GIVE_UP
+    }
+
+    private final List<NodeId> passed = new ArrayList<>(0);
+    private boolean acceptsLag;
+    private @Nullable NodeId doubted;
+    private int doubtful;
+
+    /** The replica for a command; null if none can run it now. */
+    @Nullable
+    ReplicaClient choose(Topology topology, PartitionId partition, Command command) {
+        for (ReplicaClient replica : topology.ranked(partition)) {
+            if (replica.isReachable() && !passed.contains(replica.node()) && mayRunAt(replica.node(), command)) {
+                return replica;
+            }
+        }
+        return null;
+    }
+
+    boolean mayRunAt(NodeId node, Command command) {
+        return doubtful == 0
+                || node.equals(doubted)
+                || !BY_POSITION.contains(command.verb().name());
+    }
+
+    /** Whether a replica is to run commands although it may lack elements: no other has done better. */
+    boolean acceptsLag() {
+        return acceptsLag;
+    }
+
+    /** How many of the next commands may have been run already. */
+    int doubtful() {
+        return doubtful;
+    }
+
+    /** So many commands have run. */
+    void ran(int commands) {
+        doubtful = Math.max(0, doubtful - commands);
+        passed.clear();
+        acceptsLag = false;
+    }
+
+    /** No replica was left. */
+    Next exhausted() {
+        boolean isFirstRound = !acceptsLag && !passed.isEmpty();
+        acceptsLag |= isFirstRound;
+        passed.clear();
+        return isFirstRound ? Next.AT_ONCE : Next.AFTER_PAUSE;
+    }
+
+    /** A call with these commands has got no answer. */
+    Next lost(NodeId node, List<Command> sent) {
+        if (sent.stream().anyMatch(command -> command.verb().writes())) {
+            doubted = doubtful == 0 || node.equals(doubted) ? node : null;
+            doubtful = Math.max(doubtful, sent.size());
+        }
+        return Next.AFTER_PAUSE;
+    }
+
+    Next refused(NodeId node, Refusal refusal) {
+        return switch (refusal.reason()) {
+            case OVERLOADED -> refusal.detail().contains(Room.FULL) ? Next.GIVE_UP : Next.AFTER_PAUSE;
+            case STALE_PLACEMENT, UNREACHABLE -> Next.AFTER_PAUSE;
+            case NOT_A_REPLICA,
+                    NOT_A_FALLBACK,
+                    NO_ACTOR,
+                    NOT_VOTING,
+                    DAMAGED,
+                    ENGINE_FAILED,
+                    WRONG_IDENTITY,
+                    RETIRED,
+                    STOPPING,
+                    NOT_UNDERSTOOD -> {
+                passed.add(node);
+                yield Next.AT_ONCE;
+            }
+            case EXPIRED, CONTEXT_FROM_NOWHERE, TOO_MANY_SIBLINGS, CHANGE_IMPOSSIBLE, CONDITION_FAILED -> Next.GIVE_UP;
+        };
+    }
+}

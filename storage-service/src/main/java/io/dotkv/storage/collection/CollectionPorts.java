@@ -1,0 +1,31 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.storage.feed.HistoryWriter;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.write.RowWriter;
+
+/** What collections use of their replica. */
+public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWriter history, Peers peers) {
+
+    /** The other replicas of the partition. */
+    public interface Peers {
+
+        /** The events of a clock that all of them have durably. */
+        DotSet everywhere(DotSet clock);
+
+        /** Whether all are known to understand renewals and element rows. */
+        boolean areUpgraded();
+    }
+
+    /** @throws NotServedException if the row is damaged */
+    Row row(Key key) {
+        try {
+            return rows.row(key);
+        } catch (DamagedRowException e) {
+            throw new NotServedException(e);
+        }
+    }
+}

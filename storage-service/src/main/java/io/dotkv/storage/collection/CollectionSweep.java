@@ -1,0 +1,194 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.RowEdit;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/**
+ * The work behind deletes and expiries of large collections. All its changes are events, so that a replica which is
+ * away or new learns them as it learns any other.
+ *
+ * <ol>
+ *   <li>A deadline that has passed becomes a clear mark.
+ *   <li>The leaves that a mark covers are deleted. A swept mark then records the clock.
+ *   <li>When all replicas have that clock, the marks go.
+ *   <li>A head without elements goes, and elements without a head get one.
+ * </ol>
+ *
+ * <p>The node that wrote a leaf acts on it. The others begin a minute later, in case it is gone.
+ */
+public final class CollectionSweep {
+
+    /** The time of the mark of a collection that has just become due. */
+    public static final long AT_ONCE = ExpiryIndex.RESTATE + 1;
+
+    private static final long AGAIN_MILLIS = 2_000;
+    private static final long TAKE_OVER_MILLIS = 60_000;
+
+    /** A larger row counts as several, because a batch holds its rows in memory. */
+    private static final int ROW_BYTES = 4 << 10;
+
+    private final CollectionPorts ports;
+
+    /**
+     * @param nowMillis the own wall time
+     * @param passedMillis a time that has passed for a majority
+     * @param limit how many rows to look at
+     */
+    public record Turn(Actor own, long nowMillis, long passedMillis, int limit, Consumer<Key> onDamage) {}
+
+    /**
+     * @param rows how many it has looked at
+     * @param againMillis when to go on; 0 if nothing is left
+     */
+    public record Progress(int rows, long againMillis) {}
+
+    public CollectionSweep(CollectionPorts ports) {
+        this.ports = ports;
+    }
+
+    /** Stages the next step for the control row that a mark names. */
+    public Progress step(ElementRows collection, long markMillis, Turn turn) throws DamagedRowException {
+        ports.indexes().trim();
+        ElementIndex index = ports.indexes().of(collection);
+        long soonMillis = markMillis == turn.passedMillis ? markMillis - 1 : turn.passedMillis;
+        Row control = ports.rows().row(index.control());
+        if (!index.isCounted()) {
+            ports.indexes().touched(index);
+            return new Progress(index.count(ports.rows(), turn.limit, turn.onDamage), soonMillis);
+        }
+        if (LargeCollections.isPastDeadline(control, turn.passedMillis - ExpiryIndex.GRACE_MILLIS)) {
+            return expire(index, control, turn);
+        }
+        List<Leaf> marks = LargeCollections.clearMarks(control);
+        if (index.sweptUpTo() != null && (marks.isEmpty() || isDue(marks, turn))) {
+            return new Progress(delete(index, turn), soonMillis);
+        }
+        boolean areMarksDone = finishMarks(index, control, turn);
+        boolean isHeadRight = mendHead(index, control, markMillis == AT_ONCE, turn);
+        return new Progress(0, areMarksDone && isHeadRight ? 0 : turn.nowMillis + AGAIN_MILLIS);
+    }
+
+    private Progress expire(ElementIndex index, Row control, Turn turn) {
+        if (isDue(List.of(LargeCollections.deadline(control).orElseThrow()), turn)) {
+            write(index.control(), control, turn, edit -> {
+                edit.clearMark(ports.rows().clock().union(LargeCollections.cleared(control)));
+            });
+        }
+        return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
+    }
+
+    private int delete(ElementIndex index, Turn turn) {
+        SequencedMap<Key, Row> found = new LinkedHashMap<>();
+        Bytes last = Objects.requireNonNull(index.sweptUpTo());
+        long spent = 0;
+        try (Overlay.Walk walk = index.walkRows(Range.above(last))) {
+            while (spent < turn.limit && walk.hasNext()) {
+                Overlay.Entry entry = walk.next();
+                last = index.keys().digestIn(ElementIndex.keyOf(entry));
+                spent += 1 + entry.value().length() / ROW_BYTES;
+                try {
+                    found.put(ElementIndex.keyOf(entry), ElementIndex.rowOf(entry, ports.rows()));
+                } catch (DamagedRowException e) {
+                    turn.onDamage.accept(e.key());
+                }
+            }
+            last = walk.hasNext() ? last : null;
+        }
+        for (Map.Entry<Key, Row> each : found.sequencedEntrySet()) {
+            List<Leaf> kept = index.undeleted(each.getValue());
+            if (kept.size() < each.getValue().leaves().size()) {
+                ports.rows().rewrite(turn.own, each.getKey(), each.getValue(), kept);
+            }
+        }
+        index.sweptUpTo(last);
+        ports.indexes().touched(index);
+        return (int) spent;
+    }
+
+    /** Returns whether the control row has no marks. */
+    private boolean finishMarks(ElementIndex index, Row control, Turn turn) {
+        List<Leaf> marks = LargeCollections.clearMarks(control);
+        List<Leaf> swept = LargeCollections.sweptMarks(control);
+        if (marks.isEmpty() && swept.isEmpty()) {
+            return true;
+        }
+        DotSet clock = ports.rows().clock();
+        DotSet covered = LargeCollections.cleared(control).union(Row.dotsOf(marks));
+        List<DotSet> proofs = swept.stream()
+                .map(leaf -> LargeCollections.clocksOf(List.of(leaf)))
+                .filter(proof -> proof.containsAll(covered))
+                .toList();
+        if (!isDue(marks.isEmpty() ? swept : marks, turn)) {
+            return false;
+        } else if (proofs.stream().anyMatch(ports.peers().everywhere(clock)::containsAll)) {
+            write(index.control(), control, turn, RowEdit::removeMarks);
+        } else if (proofs.isEmpty() && index.sweptUpTo() == null && clock.containsAll(covered)) {
+            write(index.control(), control, turn, edit -> edit.sweptMark(clock));
+        }
+        return false;
+    }
+
+    /** Returns whether the key has a head exactly if it has element rows. Deltas of a pull come in any order. */
+    private boolean mendHead(ElementIndex index, Row control, boolean isFirstLook, Turn turn)
+            throws DamagedRowException {
+        Key key = index.keys().owner();
+        Kind kind = index.keys().kind();
+        Row row = ports.rows().row(key);
+        List<Leaf> heads = LargeCollections.heads(row, kind);
+        DotSet clock = ports.rows().clock();
+        if (heads.isEmpty() == (index.size() == 0) || LargeCollections.isPastDeadline(control, turn.nowMillis)) {
+            return true;
+        } else if (heads.isEmpty() && !isFirstLook && clock.equals(clock.base())) {
+            write(key, row, turn, edit -> edit.head(kind, clock, LargeCollections.deadlineMillis(control)));
+        } else if (!heads.isEmpty() && isDue(heads, turn) && clock.containsAll(LargeCollections.clocksOf(heads))) {
+            write(key, row, turn, edit -> edit.removeHeads(kind));
+        }
+        return false;
+    }
+
+    private static boolean isDue(List<Leaf> leaves, Turn turn) {
+        Leaf newest = Collections.min(leaves, Leaf.NEWEST_FIRST);
+        boolean isDeadline = newest.payload().isEmpty();
+        long sinceMillis = isDeadline ? newest.expiresMillis() : newest.time().millis();
+        return newest.dot().actor().node() == turn.own.node()
+                || Math.abs(turn.nowMillis - sinceMillis) > TAKE_OVER_MILLIS;
+    }
+
+    private void write(Key key, Row before, Turn turn, Consumer<RowEdit> change) {
+        RowEdit edit = new RowEdit();
+        change.accept(edit);
+        RowWriter rows = ports.rows();
+        try {
+            Dot next = ports.history().next(turn.own, key);
+            Delta delta = edit.draft(
+                            key, before.fill(rows.clock()), next, HybridTime.ofMillis(turn.nowMillis), turn.nowMillis)
+                    .delta(ports.peers().everywhere(rows.clock()));
+            rows.join(ports.history().record(delta, before, turn.nowMillis, false), before);
+        } catch (ImpossibleChangeException e) {
+            throw new IllegalStateException("marks and heads can always be written", e);
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Slot;
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.api.engine.Room;
+import io.dotkv.storage.replica.write.RowSummary;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs commands on the keys of one replica, each as one atomic step. */
+public final class CommandRunner {
+
+    /** A row with so many leaves is quickly read. */
+    public static final int SMALL_LEAVES = 2 * EditPlanner.INLINE_LEAVES;
+
+    /** So many element rows are counted again for a command, before it is refused. */
+    private static final int COUNTED_AT_ONCE = 4_096;
+
+    private final CollectionPorts ports;
+    private final int maxValueBytes;
+    private final Latches latches = new Latches();
+
+    /**
+     * One attempt of a command.
+     *
+     * @param time gives the hybrid time of a write
+     * @param mayAdd false if the storage is full
+     */
+    public record Attempt(
+            CommandId id,
+            Requests.Execute.Mode mode,
+            Actor own,
+            Supplier<HybridTime> time,
+            long nowMillis,
+            boolean mayAdd) {}
+
+    public CommandRunner(CollectionPorts ports, int maxValueBytes) {
+        this.ports = ports;
+        this.maxValueBytes = maxValueBytes;
+    }
+
+    public Latches latches() {
+        return latches;
+    }
+
+    /** Runs a command that does not write, on a row without heads. Any thread. */
+    public Reply read(Command command, Row row, CommandId id, long nowMillis) {
+        return command.run(new Slot(StoredKey.ofSmall(row, nowMillis), new Edit(), nowMillis, id, maxValueBytes));
+    }
+
+    /** Whether the next batch changes what a command on this key has seen, or an index. */
+    public boolean awaitsBatch(Key key) {
+        return ports.rows().staging().keys().contains(key) || ports.indexes().isChanged();
+    }
+
+    /**
+     * Runs a command, and stages its change.
+     *
+     * @throws NotServedException if it cannot run here at present
+     */
+    public Execution run(Command command, Attempt attempt) {
+        ports.indexes().trim();
+        Key key = command.key();
+        String requestId = attempt.mode.isNamed() && command.verb().writes() ? attempt.id.toString() : "";
+        requireUnknown(requestId, key, attempt);
+        Edit edit = new Edit();
+        StoredKey state = open(key, attempt);
+        try {
+            Reply reply;
+            try (state) {
+                reply = command.run(new Slot(state, edit, attempt.nowMillis, attempt.id, maxValueBytes));
+            }
+            return reply instanceof Reply.Failed || edit.isEmpty()
+                    ? Execution.unchanged(reply)
+                    : new Change(key, state, edit, attempt, requestId).stage(reply);
+        } catch (CommandException e) {
+            return Execution.unchanged(e.reply());
+        } catch (LargeCollection.StaleIndexException e) {
+            e.index.recount();
+            ports.indexes().touched(e.index);
+            throw beingCounted();
+        }
+    }
+
+    private StoredKey open(Key key, Attempt attempt) {
+        return new StoredKey(() -> rowOf(key, attempt), kind -> large(key, kind, attempt), attempt.nowMillis);
+    }
+
+    private Row rowOf(Key key, Attempt attempt) {
+        Row row = ports.row(key);
+        for (Leaf leaf : row.leaves()) {
+            if (LargeCollections.headOf(leaf) != null
+                    && !attempt.mode.acceptsLag()
+                    && !ports.rows().clock().containsAll(LargeCollections.clocksOf(List.of(leaf)))) {
+                throw new NotServedException(Refusal.Reason.NOT_VOTING, "the replica may lack elements of the key");
+            }
+        }
+        return row;
+    }
+
+    private @Nullable LargeCollection large(Key key, Kind kind, Attempt attempt) {
+        ElementIndex index = ports.indexes().of(new ElementRows(key, kind));
+        if (LargeCollections.isPastDeadline(ports.row(index.control()), attempt.nowMillis)) {
+            return null;
+        }
+        if (!index.isCounted()) {
+            index.count(ports.rows(), COUNTED_AT_ONCE, _ -> {});
+            ports.indexes().touched(index);
+        }
+        if (!index.isCounted()) {
+            throw beingCounted();
+        }
+        return new LargeCollection(ports, index, attempt.nowMillis);
+    }
+
+    private static NotServedException beingCounted() {
+        return new NotServedException(Refusal.Reason.OVERLOADED, "the elements of the key are being counted again");
+    }
+
+    private void requireUnknown(String requestId, Key key, Attempt attempt) {
+        WriteId name = attempt.mode.mayBeRetry() ? WriteId.of(requestId, key) : null;
+        if (name != null
+                && !ports.rows().writes().known(name, ports.rows().clock()).isEmpty()) {
+            throw new NotServedException(
+                    Refusal.Reason.CONDITION_FAILED, "an earlier attempt was applied, and its reply is not known here");
+        }
+    }
+
+    /** The staging of one edit. */
+    private final class Change {
+
+        private final Key key;
+        private final StoredKey state;
+        private final Edit edit;
+        private final Attempt attempt;
+        private String requestId;
+
+        Change(Key key, StoredKey state, Edit edit, Attempt attempt, String requestId) {
+            this.key = key;
+            this.state = state;
+            this.edit = edit;
+            this.attempt = attempt;
+            this.requestId = requestId;
+        }
+
+        Execution stage(Reply reply) {
+            boolean adds = edit.string() != null
+                    || edit.elements().sequencedValues().stream().anyMatch(each -> !(each instanceof Edit.Remove));
+            if (adds && !attempt.mayAdd) {
+                throw new NotServedException(Refusal.Reason.OVERLOADED, Room.FULL);
+            }
+            Delta plain = plainPut();
+            if (plain != null) {
+                return Execution.staged(reply, Executed.Effect.CHANGED, plain, requestId);
+            }
+            EditPlanner.check(key, edit);
+            boolean existed = !adds && state.kind() != null;
+            Delta delta = planned();
+            if (delta == null) {
+                return Execution.unchanged(reply);
+            }
+            return Execution.staged(
+                    reply, existed && isGone() ? Executed.Effect.DELETED : Executed.Effect.CHANGED, delta, requestId);
+        }
+
+        private boolean isGone() {
+            return ports.row(key).liveAt(attempt.nowMillis).leaves().stream()
+                    .allMatch(leaf -> ElementLeaves.kindOf(leaf) == null && LargeCollections.headOf(leaf) == null);
+        }
+
+        /** The short path of a string that replaces a plain row. Null if the edit is none. */
+        private @Nullable Delta plainPut() {
+            Bytes value = edit.string();
+            if (value == null
+                    || !edit.clears()
+                    || edit.amount().isPresent()
+                    || ports.history().keeps(key)) {
+                return null;
+            }
+            RowWriter rows = ports.rows();
+            RowSummary old = state.isRead() ? null : rows.plainPuts().summary(key);
+            if (old == null && (old = rows.plainPuts().summary(key, state.row())) == null) {
+                return null;
+            }
+            Leaf leaf = new Leaf(
+                    rows.next(attempt.own),
+                    Bytes.EMPTY,
+                    attempt.time.get(),
+                    value,
+                    edit.expiry().orElse(0));
+            return rows.plainPuts()
+                    .coordinate(key, leaf, old, WriteId.of(requestId, key))
+                    .delta();
+        }
+
+        private @Nullable Delta planned() {
+            KeyWrite write = new KeyWrite(
+                    ports, new KeyWrite.Writer(attempt.own, attempt.time.get(), attempt.nowMillis), key, state.row());
+            new EditPlanner(state, edit, write, ports.peers()).plan();
+            if (!write.isInline()) {
+                return write.stage(requestId);
+            } else if (write.inline().isEmpty()) {
+                return null;
+            }
+            Delta delta = write.inlineDelta();
+            if (!edit.elements().isEmpty()
+                    && delta.leaves().stream().anyMatch(leaf -> delta.events().contains(leaf.dot()))) {
+                requestId = WriteId.ofShape(requestId, delta);
+                requireUnknown(requestId, key, attempt);
+            }
+            return write.stageInline(delta, requestId);
+        }
+    }
+}

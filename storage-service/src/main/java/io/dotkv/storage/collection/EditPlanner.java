@@ -1,0 +1,176 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.RowEdit;
+import io.dotkv.storage.api.Refusal;
+import java.math.BigDecimal;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which rows the edit of a command goes to. A collection stays in the row of its key while that is small.
+ * Otherwise each element that is written gets a row of its own, and loses its inline leaves. Only a write moves an
+ * element, since a copy with a new dot would survive a concurrent removal.
+ */
+final class EditPlanner {
+
+    static final int INLINE_LEAVES = 64;
+    static final int INLINE_BYTES = 16 << 10;
+
+    /** A write is one batch and one message. */
+    private static final long WRITE_BYTES = 32 << 20;
+
+    private static final int MAX_ELEMENTS = 16_384;
+
+    private final StoredKey state;
+    private final Edit edit;
+    private final KeyWrite write;
+    private final CollectionPorts.Peers peers;
+    private final long expiresMillis;
+
+    EditPlanner(StoredKey state, Edit edit, KeyWrite write, CollectionPorts.Peers peers) {
+        this.state = state;
+        this.edit = edit;
+        this.write = write;
+        this.peers = peers;
+        this.expiresMillis = edit.expiry().orElse(edit.clears() ? 0 : state.expiresMillis());
+    }
+
+    /** Refuses an edit that no row can take. */
+    static void check(Key key, Edit edit) {
+        long bytes = 0;
+        for (Map.Entry<Bytes, Edit.Change> change : edit.elements().sequencedEntrySet()) {
+            int most = edit.kind() == Kind.SORTED_SET ? Element.MAX_SORTED_NAME_BYTES : Element.MAX_NAME_BYTES;
+            if (change.getKey().length() > most) {
+                throw new CommandException("ERR a member or field of this type has at most " + most + " bytes");
+            }
+            bytes += key.bytes().length() + sizeOf(change.getValue());
+        }
+        if (edit.elements().size() > MAX_ELEMENTS
+                || (bytes > WRITE_BYTES && edit.elements().size() > 1)) {
+            throw new CommandException("ERR a command changes at most " + MAX_ELEMENTS + " elements and "
+                    + (WRITE_BYTES >> 20) + " MiB; split it");
+        }
+    }
+
+    private static long sizeOf(Edit.Change change) {
+        return switch (change) {
+            case Edit.Put(Element element) -> element.sizeBytes();
+            case Edit.Add(Element result, BigDecimal _) -> result.sizeBytes();
+            case Edit.Remove _ -> 0;
+        };
+    }
+
+    void plan() {
+        Bytes string = edit.string();
+        boolean isPut = string != null && edit.amount().isEmpty();
+        if (edit.clears()) {
+            write.clearAll();
+            if (!isPut) {
+                write.inline().remove(_ -> true);
+            }
+        }
+        Kind kind = edit.kind();
+        if (string != null && isPut) {
+            write.inline().putString(string, edit.clears(), expiresMillis);
+        } else if (string != null) {
+            write.inline().addToString(edit.amount().getAsLong(), string, expiresMillis);
+        } else if (kind != null) {
+            planElements(kind);
+        }
+        if (edit.expiry().isPresent() && !edit.clears()) {
+            renew(isPut);
+        }
+    }
+
+    private void planElements(Kind kind) {
+        List<Leaf> leaves = edit.clears() ? List.of() : state.live();
+        Set<Bytes> inline = new HashSet<>();
+        for (Leaf leaf : leaves) {
+            if (ElementLeaves.kindOf(leaf) == kind) {
+                inline.add(ElementLeaves.nameOf(leaf));
+            }
+        }
+        boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
+        boolean spills = wasLarge || !fitsInline(leaves, inline);
+        if (spills && !wasLarge) {
+            requireUpgraded();
+        }
+        if (spills) {
+            write.expire(kind, expiresMillis);
+        }
+        Set<Bytes> leaving = new HashSet<>();
+        for (Map.Entry<Bytes, Edit.Change> each : edit.elements().sequencedEntrySet()) {
+            Bytes name = each.getKey();
+            boolean isInline = inline.contains(name);
+            switch (each.getValue()) {
+                case Edit.Put(Element element) when !spills -> write.inline().put(kind, element, expiresMillis);
+                case Edit.Add add when !spills || isInline -> write.inline().add(kind, add, expiresMillis);
+                case Edit.Add add -> write.element(kind, name).add(kind, add, 0);
+                case Edit.Put(Element element) -> {
+                    write.element(kind, name).put(kind, element, 0);
+                    leaving.add(name);
+                }
+                case Edit.Remove _ -> {
+                    if (wasLarge && write.hasRow(kind, name)) {
+                        write.element(kind, name).remove(_ -> true);
+                    }
+                    leaving.add(name);
+                }
+            }
+        }
+        if (leaving.stream().anyMatch(inline::contains)) {
+            write.inline()
+                    .remove(leaf -> ElementLeaves.kindOf(leaf) == kind && leaving.contains(ElementLeaves.nameOf(leaf)));
+        }
+    }
+
+    private boolean fitsInline(List<Leaf> leaves, Set<Bytes> inline) {
+        int written = 0;
+        int added = 0;
+        long bytes = Leaf.sizeBytes(leaves);
+        for (Map.Entry<Bytes, Edit.Change> each : edit.elements().sequencedEntrySet()) {
+            if (!(each.getValue() instanceof Edit.Remove)) {
+                written++;
+                added += inline.contains(each.getKey()) ? 0 : 1;
+                bytes += sizeOf(each.getValue());
+            }
+        }
+        return written == 0 || (leaves.size() + added <= INLINE_LEAVES && bytes <= INLINE_BYTES);
+    }
+
+    /** @param isStringReplaced whether the string is written again, with its expiry */
+    private void renew(boolean isStringReplaced) {
+        boolean isAnyRenewed = false;
+        for (Leaf leaf : state.live()) {
+            Kind headed = LargeCollections.headOf(leaf);
+            if (headed != null && state.collection(headed).isLarge()) {
+                write.expire(headed, expiresMillis);
+            }
+            isAnyRenewed |= RowEdit.isRenewedBy(leaf, expiresMillis)
+                    && !(isStringReplaced && ElementLeaves.kindOf(leaf) == Kind.STRING);
+        }
+        if (isAnyRenewed) {
+            requireUpgraded();
+            write.inline().renew(expiresMillis);
+        }
+    }
+
+    private void requireUpgraded() {
+        if (!peers.areUpgraded()) {
+            throw new NotServedException(
+                    Refusal.Reason.OVERLOADED,
+                    "not all replicas of the key are known to run a release with large collections and renewals");
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The size and the order of the element rows of one collection. It is derived from the rows at each replica, and
+ * changes in the same batch as they do, so it needs no merging and is exact after any concurrency.
+ *
+ * <p>A clear mark that covers all elements empties it at once. After one that spares some, or after a damaged row, the
+ * rows are counted again, a portion at a time.
+ */
+final class ElementIndex {
+
+    private static final byte[] STAGED = {};
+
+    private final ElementRows keys;
+    private final Key control;
+    private final Engine engine;
+    private final EngineKeys places;
+    private final IndexHeader header;
+    private final OrderIndex order;
+    private final Overlay rows = new Overlay();
+
+    /** Inline leaves whose elements are known to have no row as well. */
+    private DotSet onlyInline = DotSet.EMPTY;
+
+    ElementIndex(ElementRows keys, IndexHeader header, Engine engine, EngineKeys places) {
+        this.keys = keys;
+        this.control = keys.control();
+        this.header = header;
+        this.engine = engine;
+        this.places = places;
+        this.order = new OrderIndex(places.elementOrder(control), header);
+    }
+
+    ElementRows keys() {
+        return keys;
+    }
+
+    Key control() {
+        return control;
+    }
+
+    long size() {
+        return header.size;
+    }
+
+    boolean isCounted() {
+        return header.countedUpTo == null;
+    }
+
+    /** Whether it surely has no element rows, not even deleted ones. */
+    boolean isVacant() {
+        return isCounted() && header.rows == 0;
+    }
+
+    DotSet cleared() {
+        return header.cleared;
+    }
+
+    DotSet onlyInline() {
+        return onlyInline;
+    }
+
+    void onlyInline(DotSet dots) {
+        onlyInline = dots;
+    }
+
+    /** Behind which digest rows may have deleted leaves; null if none has. */
+    @Nullable
+    Bytes sweptUpTo() {
+        return header.sweptUpTo;
+    }
+
+    void sweptUpTo(@Nullable Bytes digest) {
+        header.sweptUpTo = digest;
+    }
+
+    /** The leaves of an element row that no mark covers. */
+    List<Leaf> undeleted(Row row) {
+        return header.cleared.isEmpty()
+                ? row.leaves()
+                : row.leaves().stream()
+                        .filter(leaf -> !header.cleared.contains(leaf.dot()))
+                        .toList();
+    }
+
+    /** @param before null if it is not known */
+    void changed(Key key, @Nullable Row before, Row after) {
+        rows.put(places.row(key), STAGED);
+        Bytes digest = keys.digestIn(key);
+        if (before == null) {
+            recount();
+        } else if (!before.hasLeavesOf(after)
+                && (header.countedUpTo == null || digest.compareTo(header.countedUpTo) <= 0)) {
+            tally(digest, before, -1);
+            tally(digest, after, 1);
+        }
+        onlyInline = DotSet.EMPTY;
+    }
+
+    /** @param clock of the replica, which contains the dots of all leaves */
+    void clear(DotSet marks, DotSet clock) {
+        if (header.cleared.containsAll(marks)) {
+            return;
+        }
+        header.cleared = header.cleared.union(marks);
+        if (isCounted() && header.cleared.containsAll(header.highest.intersect(clock))) {
+            forgetElements();
+            header.sweptUpTo = header.rows == 0 ? null : Bytes.EMPTY;
+        } else {
+            recount();
+        }
+    }
+
+    void recount() {
+        forgetElements();
+        header.rows = 0;
+        header.countedUpTo = Bytes.EMPTY;
+        header.sweptUpTo = null;
+    }
+
+    private void forgetElements() {
+        if (keys.kind().isOrdered() && (header.size > 0 || !isCounted())) {
+            order.wipe();
+        }
+        header.size = 0;
+        header.highest = DotSet.EMPTY;
+    }
+
+    /** Counts up to so many further rows, and returns how many. A damaged row is counted when it is mended. */
+    int count(RowWriter writer, int limit, Consumer<Key> onDamage) {
+        int counted = 0;
+        try (Overlay.Walk walk = walkRows(Range.above(Objects.requireNonNull(header.countedUpTo)))) {
+            for (; counted < limit && walk.hasNext(); counted++) {
+                Overlay.Entry entry = walk.next();
+                Bytes digest = keys.digestIn(keyOf(entry));
+                header.countedUpTo = digest;
+                try {
+                    tally(digest, rowOf(entry, writer), 1);
+                } catch (DamagedRowException e) {
+                    onDamage.accept(e.key());
+                }
+            }
+            header.countedUpTo = walk.hasNext() ? header.countedUpTo : null;
+        }
+        return counted;
+    }
+
+    private void tally(Bytes digest, Row row, int sign) {
+        List<Leaf> leaves = undeleted(row);
+        header.rows += row.leaves().isEmpty() ? 0 : sign;
+        header.size += leaves.isEmpty() ? 0 : sign;
+        if (keys.kind().isOrdered() && !leaves.isEmpty()) {
+            Bytes place = ElementLeaves.element(keys.kind(), leaves).order();
+            if (sign > 0) {
+                order.add(place, digest);
+            } else {
+                order.remove(place);
+            }
+        }
+        if (sign > 0) {
+            for (Leaf leaf : leaves) {
+                header.highest = header.highest.union(
+                        DotSet.upTo(leaf.dot().actor(), leaf.dot().counter()));
+            }
+            boolean isPassed = header.sweptUpTo == null || digest.compareTo(header.sweptUpTo) <= 0;
+            header.sweptUpTo = isPassed && leaves.size() < row.leaves().size() ? Bytes.EMPTY : header.sweptUpTo;
+        }
+    }
+
+    /** The element rows from a digest on, also those without leaves. */
+    Overlay.Walk walkRows(Bytes from) {
+        Bytes prefix = control.bytes();
+        byte[] start = places.row(prefix.concat(from.isEmpty() ? Range.above(from) : from));
+        return rows.walk(engine, start, places.row(OrderIndex.successor(prefix)), false);
+    }
+
+    static Key keyOf(Overlay.Entry row) {
+        return EngineKeys.keyOf(row.key().array());
+    }
+
+    static Row rowOf(Overlay.Entry row, RowWriter writer) throws DamagedRowException {
+        return row.isStaged()
+                ? writer.row(keyOf(row))
+                : PartitionStore.decode(keyOf(row), row.value().array());
+    }
+
+    OrderIndex order() {
+        return order;
+    }
+
+    Overlay.Walk walkOrder(Range range, boolean isReverse) {
+        return order.walk(engine, range, isReverse);
+    }
+
+    void addTo(Engine.Batch batch) {
+        order.addTo(batch);
+        if (isVacant()) {
+            batch.delete(places.elementIndex(control));
+        } else {
+            batch.put(places.elementIndex(control), header.encode());
+        }
+    }
+
+    void written() {
+        order.written();
+        rows.written();
+    }
+}

@@ -1,0 +1,173 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.replica.store.ExpiryIndex;
+import io.dotkv.storage.replica.write.RowWriter;
+import io.dotkv.storage.replica.write.Staging;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The indexes of the large collections of one replica. It sees every change of a row, from whatever source. */
+public final class ElementIndexes implements Staging.Listener {
+
+    private static final int CACHED = 4;
+
+    private final RowWriter rows;
+    private final Engine engine;
+    private final EngineKeys places;
+
+    /** Those of the present batch, and a few that were used last. */
+    private final LinkedHashMap<ElementRows, ElementIndex> open = new LinkedHashMap<>(8, 0.75f, true);
+
+    private final LinkedHashSet<ElementIndex> changed = new LinkedHashSet<>();
+
+    /** Those that may have elements without a head, or a head without elements. */
+    private final Set<ElementIndex> doubted = new HashSet<>();
+
+    /** Those that the sweep has to look at. */
+    private final Set<ElementIndex> due = new HashSet<>();
+
+    public ElementIndexes(RowWriter rows, Engine engine, EngineKeys places) {
+        this.rows = rows;
+        this.engine = engine;
+        this.places = places;
+    }
+
+    /** The index of a collection. It stays valid until {@link #trim}. */
+    ElementIndex of(ElementRows collection) {
+        ElementIndex index = open.get(collection);
+        if (index == null) {
+            index = load(collection);
+            open.put(collection, index);
+        }
+        return index;
+    }
+
+    private ElementIndex load(ElementRows collection) {
+        IndexHeader header = new IndexHeader();
+        try {
+            byte[] stored = engine.get(places.elementIndex(collection.control()));
+            if (stored != null) {
+                return new ElementIndex(collection, IndexHeader.decode(stored), engine, places);
+            }
+        } catch (MalformedException | DamagedDataException e) {
+            header.countedUpTo = Bytes.EMPTY;
+        }
+        try {
+            header.cleared = LargeCollections.cleared(rows.row(collection.control()));
+        } catch (DamagedRowException e) {
+            // No command runs until the row is mended, and that brings its marks here.
+        }
+        ElementIndex index = new ElementIndex(collection, header, engine, places);
+        if (!index.isCounted()) {
+            index.recount();
+            changed.add(index);
+        }
+        return index;
+    }
+
+    /** The index has changed by itself. */
+    void touched(ElementIndex index) {
+        changed.add(index);
+    }
+
+    @Override
+    public void changed(Key key, @Nullable Row before, Row after) {
+        ElementRows collection = ElementRows.of(key);
+        if (collection == null) {
+            if (LargeCollections.hasHead(after) || (before != null && LargeCollections.hasHead(before))) {
+                ElementRows.kinds().forEach(kind -> headsChanged(key, kind, before, after));
+            }
+            return;
+        }
+        ElementIndex index = of(collection);
+        boolean wasEmpty = index.size() == 0;
+        boolean wasIdle = index.isCounted() && index.sweptUpTo() == null;
+        if (collection.isControl(key)) {
+            DotSet marks = LargeCollections.cleared(after);
+            index.clear(marks, rows.clock());
+            mark(due, index, !marks.isEmpty());
+        } else {
+            index.changed(key, before, after);
+        }
+        changed.add(index);
+        mark(doubted, index, wasEmpty != (index.size() == 0));
+        mark(due, index, (wasIdle || before == null) && (!index.isCounted() || index.sweptUpTo() != null));
+    }
+
+    private void headsChanged(Key key, Kind kind, @Nullable Row before, Row after) {
+        boolean has = !LargeCollections.heads(after, kind).isEmpty();
+        boolean had = before != null && !LargeCollections.heads(before, kind).isEmpty();
+        if ((has || had) && ElementRows.mayOwn(key)) {
+            ElementIndex index = of(new ElementRows(key, kind));
+            mark(doubted, index, has == (index.size() == 0));
+        }
+    }
+
+    private void mark(Set<ElementIndex> among, ElementIndex index, boolean isMeant) {
+        if (isMeant) {
+            among.add(index);
+            changed.add(index);
+        }
+    }
+
+    public boolean isChanged() {
+        return !changed.isEmpty();
+    }
+
+    public void addTo(Engine.Batch batch, ExpiryIndex marks) {
+        for (ElementIndex index : changed) {
+            index.addTo(batch);
+            if (due.contains(index) || (doubted.contains(index) && !agreesWithHead(index))) {
+                marks.move(index.control(), 0, CollectionSweep.AT_ONCE);
+            }
+        }
+    }
+
+    private boolean agreesWithHead(ElementIndex index) {
+        try {
+            Row row = rows.row(index.keys().owner());
+            return LargeCollections.heads(row, index.keys().kind()).isEmpty() == (index.size() == 0);
+        } catch (DamagedRowException e) {
+            return false;
+        }
+    }
+
+    /** The last batch is written. */
+    public void written() {
+        if (isChanged()) {
+            changed.forEach(ElementIndex::written);
+            changed.clear();
+            doubted.clear();
+            due.clear();
+        }
+        trim();
+    }
+
+    /** Forgets indexes that have no changes. Nobody may hold one. */
+    void trim() {
+        if (open.size() > CACHED + changed.size()) {
+            Iterator<ElementIndex> oldestFirst = open.sequencedValues().iterator();
+            while (open.size() > CACHED + changed.size()) {
+                if (!changed.contains(oldestFirst.next())) {
+                    oldestFirst.remove();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.dotkv.storage.collection;
+
+import com.google.common.collect.Iterables;
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.Draft;
+import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.RowEdit;
+import io.dotkv.storage.api.KeyLimits;
+import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.replica.write.RowWriter;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One write of a key, which may change the rows of its large collections. All rows are read while it is put together,
+ * so that {@link #stage} cannot fail halfway. That stages control rows, then element rows, then the row of the key: the
+ * clock in a head so has all that the write has done.
+ */
+final class KeyWrite {
+
+    /** Who writes, and when. */
+    record Writer(Actor own, HybridTime time, long nowMillis) {}
+
+    private record Part(Key key, Row before, RowEdit edit) {}
+
+    /** A large collection that the write changes. */
+    private static final class Touched {
+
+        final ElementIndex index;
+        final Part control;
+        boolean isCleared;
+        long expiresMillis;
+
+        Touched(ElementIndex index, Part control) {
+            this.index = index;
+            this.control = control;
+        }
+    }
+
+    private final CollectionPorts ports;
+    private final Writer writer;
+    private final Part main;
+    private final EnumMap<Kind, Touched> touched = new EnumMap<>(Kind.class);
+    private final LinkedHashMap<Key, Part> elements = new LinkedHashMap<>();
+    private boolean replacesAll;
+
+    KeyWrite(CollectionPorts ports, Writer writer, Key key, Row row) {
+        this.ports = ports;
+        this.writer = writer;
+        this.main = new Part(key, row, new RowEdit());
+    }
+
+    /** The changes of the row of the key. */
+    RowEdit inline() {
+        return main.edit;
+    }
+
+    /** Deletes all large collections. The first change of the key's row must then cover all its leaves. */
+    void clearAll() {
+        replacesAll = true;
+        ElementRows.kinds().forEach(this::clear);
+    }
+
+    /** Deletes the element rows of a kind, if the key has a head for them. */
+    void clear(Kind kind) {
+        if (!LargeCollections.heads(main.before, kind).isEmpty()) {
+            touch(kind).isCleared = true;
+            touch(kind).expiresMillis = 0;
+        }
+    }
+
+    /** Sets when the element rows of a kind end; 0 for never. */
+    void expire(Kind kind, long millis) {
+        touch(kind).expiresMillis = millis;
+    }
+
+    /** Whether an element has a row with a leaf that is not deleted. */
+    boolean hasRow(Kind kind, Bytes name) {
+        Touched collection = touch(kind);
+        return !collection.isCleared
+                && !collection.index.undeleted(part(kind, name).before).isEmpty();
+    }
+
+    /** The changes of the row of an element. They begin without its deleted leaves, which a share must not continue. */
+    RowEdit element(Kind kind, Bytes name) {
+        Touched collection = touch(kind);
+        Part part = part(kind, name);
+        DotSet cleared = collection.index.cleared();
+        Predicate<Leaf> isDeleted = leaf -> collection.isCleared || cleared.contains(leaf.dot());
+        if (part.edit.isEmpty() && part.before.leaves().stream().anyMatch(isDeleted)) {
+            part.edit.remove(isDeleted);
+        }
+        return part.edit;
+    }
+
+    private Part part(Kind kind, Bytes name) {
+        return elements.computeIfAbsent(touch(kind).index.keys().element(name), this::read);
+    }
+
+    private Part read(Key key) {
+        return new Part(key, ports.row(key), new RowEdit());
+    }
+
+    /** A collection whose time has passed is deleted first. */
+    private Touched touch(Kind kind) {
+        return touched.computeIfAbsent(kind, _ -> {
+            ElementIndex index = ports.indexes().of(new ElementRows(main.key, kind));
+            Touched collection = new Touched(index, read(index.control()));
+            List<Leaf> heads = LargeCollections.heads(main.before, kind);
+            collection.isCleared = LargeCollections.isPastDeadline(collection.control.before, writer.nowMillis)
+                    || (!heads.isEmpty() && heads.stream().allMatch(head -> head.isExpiredAt(writer.nowMillis)));
+            collection.expiresMillis =
+                    collection.isCleared ? 0 : LargeCollections.deadlineMillis(collection.control.before);
+            return collection;
+        });
+    }
+
+    /** Whether it changes the row of the key alone. */
+    boolean isInline() {
+        return touched.isEmpty();
+    }
+
+    /** Checks each row as it would be, without staging anything. */
+    void check(KeyLimits limits) throws ImpossibleChangeException {
+        for (Part part : Iterables.concat(elements.sequencedValues(), List.of(main))) {
+            limits.check(part.before.leaves(), draft(part).leaves());
+        }
+    }
+
+    /** The delta that a write of the key's row alone will have. */
+    Delta inlineDelta() {
+        return delta(main);
+    }
+
+    /** @param requestId names it for retries; empty for no name */
+    Delta stage(String requestId) {
+        List<Delta> parts = new ArrayList<>();
+        for (Touched collection : touched.values()) {
+            editControl(collection);
+            stagePart(collection.control, requestId, parts);
+        }
+        // This write puts no element into both places.
+        List<DotSet> onlyInline =
+                touched.values().stream().map(each -> each.index.onlyInline()).toList();
+        elements.sequencedValues().forEach(part -> stagePart(part, requestId, parts));
+        Iterator<DotSet> known = onlyInline.iterator();
+        for (Touched collection : touched.values()) {
+            collection.index.onlyInline(known.next());
+            editHead(collection);
+        }
+        return stageInline(delta(main), requestId).withParts(parts);
+    }
+
+    /** Stages the {@link #inlineDelta}, or that of a write whose other rows are staged. */
+    Delta stageInline(Delta delta, String requestId) {
+        return join(main, delta, WriteId.of(requestId, main.key), isInline());
+    }
+
+    private void editControl(Touched collection) {
+        Row before = collection.control.before;
+        if (collection.isCleared) {
+            collection.control.edit.clearMark(ports.rows().clock().union(LargeCollections.cleared(before)));
+        }
+        if (collection.expiresMillis != (collection.isCleared ? 0 : LargeCollections.deadlineMillis(before))) {
+            collection.control.edit.deadline(collection.expiresMillis);
+        }
+    }
+
+    /** A replica that lacks what a head's writer had may lack elements, so it leaves a head. */
+    private void editHead(Touched collection) {
+        Kind kind = collection.index.keys().kind();
+        DotSet clock = ports.rows().clock();
+        boolean hasAll = collection.isCleared
+                || clock.containsAll(LargeCollections.clocksOf(LargeCollections.heads(main.before, kind)));
+        if (collection.index.size() > 0 || !collection.index.isCounted() || !hasAll) {
+            main.edit.head(kind, clock.base(), collection.expiresMillis);
+        } else if (!replacesAll || main.edit.isEmpty()) {
+            main.edit.removeHeads(kind);
+        }
+    }
+
+    private void stagePart(Part part, String requestId, List<Delta> parts) {
+        if (!part.edit.isEmpty()) {
+            Delta delta = delta(part);
+            parts.add(join(part, delta, WriteId.of(WriteId.ofShape(requestId, delta), part.key), true));
+        }
+    }
+
+    private Draft draft(Part part) throws ImpossibleChangeException {
+        Row exported = part.before.fill(ports.rows().clock());
+        return part.edit.draft(
+                part.key, exported, ports.history().next(writer.own, part.key), writer.time, writer.nowMillis);
+    }
+
+    private Delta delta(Part part) {
+        try {
+            return draft(part).delta(ports.peers().everywhere(ports.rows().clock()));
+        } catch (ImpossibleChangeException e) {
+            throw new IllegalStateException("only steps of updates can be impossible, and those were checked", e);
+        }
+    }
+
+    /**
+     * @param isComparable whether all attempts with this name write the same paths, so that one can supersede another
+     */
+    private Delta join(Part part, Delta write, @Nullable WriteId name, boolean isComparable) {
+        RowWriter rows = ports.rows();
+        Delta delta = ports.history().record(write, part.before, writer.time.millis(), false);
+        if (name == null) {
+            rows.join(delta, part.before);
+            return delta;
+        }
+        rows.writeIds().begin(delta.events(), name);
+        rows.join(delta, part.before);
+        rows.writeIds().end();
+        if (isComparable) {
+            rows.writes().replaced(name, writer.own, rows.clock());
+        }
+        rows.writes().took(name, List.copyOf(part.edit.additions()));
+        return delta;
+    }
+}

@@ -1,0 +1,129 @@
+package io.dotkv.storage.collection;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.collections.Scores;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The element rows of a collection, as one command reads them. Close it before anything is staged. */
+final class LargeCollection implements AutoCloseable {
+
+    private final CollectionPorts ports;
+    private final ElementIndex index;
+    private final Kind kind;
+    private final long nowMillis;
+    private final List<Overlay.Walk> walks = new ArrayList<>(0);
+
+    /** An element that is read only when it is asked for, with its place in a walk. */
+    record Found(Bytes place, Supplier<Element> element) {}
+
+    LargeCollection(CollectionPorts ports, ElementIndex index, long nowMillis) {
+        this.ports = ports;
+        this.index = index;
+        this.kind = index.keys().kind();
+        this.nowMillis = nowMillis;
+    }
+
+    ElementIndex index() {
+        return index;
+    }
+
+    /** The live leaves in the row of an element. */
+    List<Leaf> leaves(Bytes name) {
+        return live(ports.row(index.keys().element(name)));
+    }
+
+    private List<Leaf> live(Row row) {
+        return index.undeleted(row.liveAt(nowMillis));
+    }
+
+    /** The elements from a digest on, but for those with some digests. Their places are their digests. */
+    Iterator<Found> byDigest(Bytes from, Set<Bytes> hidden) {
+        Overlay.Walk walk = opened(index.walkRows(from));
+        return new AbstractIterator<>() {
+            @Override
+            protected @Nullable Found computeNext() {
+                while (walk.hasNext()) {
+                    Overlay.Entry entry = walk.next();
+                    Bytes digest = index.keys().digestIn(ElementIndex.keyOf(entry));
+                    List<Leaf> leaves = live(rowOf(entry));
+                    if (!leaves.isEmpty() && !hidden.contains(digest)) {
+                        return new Found(digest, () -> ElementLeaves.element(kind, leaves));
+                    }
+                }
+                return endOfData();
+            }
+        };
+    }
+
+    /** The same within a range. Their places are their orders. */
+    Iterator<Found> byOrder(Range range, boolean isReverse, Set<Bytes> hidden) {
+        Overlay.Walk walk = opened(index.walkOrder(range, isReverse));
+        if (walk.hasNext()) {
+            index.order().foundFirst(range, isReverse, walk.peek());
+        }
+        return Iterators.transform(
+                Iterators.filter(walk, entry -> hidden.isEmpty() || !hidden.contains(entry.value())), entry -> {
+                    Bytes order = index.order().orderOf(entry);
+                    return new Found(order, () -> element(order, entry.value()));
+                });
+    }
+
+    private Element element(Bytes order, Bytes digest) {
+        if (kind == Kind.SORTED_SET) {
+            return new Element(
+                    Bytes.wrap(Arrays.copyOfRange(order.array(), Scores.BYTES, order.length())),
+                    Bytes.wrap(Arrays.copyOf(order.array(), Scores.BYTES)),
+                    Bytes.EMPTY);
+        }
+        List<Leaf> leaves = index.undeleted(ports.row(index.keys().withDigest(digest)));
+        if (leaves.isEmpty()) {
+            throw new StaleIndexException(index);
+        }
+        return ElementLeaves.element(kind, leaves);
+    }
+
+    /** An entry of the order has no row: the row was lost without a change. */
+    static final class StaleIndexException extends RuntimeException {
+
+        final transient ElementIndex index;
+
+        StaleIndexException(ElementIndex index) {
+            super(null, null, false, false);
+            this.index = index;
+        }
+    }
+
+    private Row rowOf(Overlay.Entry entry) {
+        try {
+            return ElementIndex.rowOf(entry, ports.rows());
+        } catch (DamagedRowException e) {
+            throw new NotServedException(e);
+        }
+    }
+
+    private Overlay.Walk opened(Overlay.Walk walk) {
+        walks.add(walk);
+        return walk;
+    }
+
+    @Override
+    public void close() {
+        walks.forEach(Overlay.Walk::close);
+        walks.clear();
+    }
+}

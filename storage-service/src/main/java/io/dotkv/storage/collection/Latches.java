@@ -1,0 +1,118 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * The keys of a replica that transactions hold, and the commands that wait for them. They are only in memory. A latch
+ * ends when its holder releases it, or has not touched it for {@value Requests.Execute#LATCH_MILLIS} ms.
+ *
+ * <p>Any thread.
+ */
+public final class Latches {
+
+    private static final int MAX_LATCHES = 16_384;
+    private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(Requests.Execute.LATCH_MILLIS);
+
+    private static final class Latch {
+
+        final long holder;
+        final List<Runnable> waiting = new ArrayList<>(0);
+        long untilNanos;
+
+        Latch(long holder) {
+            this.holder = holder;
+        }
+    }
+
+    private final LinkedHashMap<Key, Latch> held = new LinkedHashMap<>();
+    private volatile boolean isAnyHeld;
+    private volatile long taken;
+
+    /** How many latches were taken so far. */
+    public long taken() {
+        return taken;
+    }
+
+    /** Whether a key is held by another than this holder, which is 0 outside of transactions. */
+    public boolean blocks(Key key, long holder) {
+        if (!isAnyHeld) {
+            return false;
+        }
+        synchronized (this) {
+            Latch latch = held.get(key);
+            return latch != null && latch.holder != holder;
+        }
+    }
+
+    /** Takes or renews the latch of a key that does not block. */
+    public synchronized void take(Key key, long holder, long nowNanos) {
+        Latch latch = held.get(key);
+        if (latch == null) {
+            if (held.size() >= MAX_LATCHES) {
+                throw new NotServedException(Refusal.Reason.OVERLOADED, "transactions hold too many keys");
+            }
+            latch = new Latch(holder);
+            held.put(key, latch);
+            isAnyHeld = true;
+            taken = taken + 1;
+        }
+        latch.untilNanos = nowNanos + LEASE_NANOS;
+    }
+
+    /** Runs a task when the key may be free, and at the next {@link #endDue} at the latest. */
+    public void await(Key key, Runnable task) {
+        synchronized (this) {
+            Latch latch = held.get(key);
+            if (latch != null) {
+                latch.waiting.add(task);
+                return;
+            }
+        }
+        task.run();
+    }
+
+    public void release(Key key, long holder) {
+        List<Runnable> woken = List.of();
+        synchronized (this) {
+            Latch latch = held.get(key);
+            if (latch != null && latch.holder == holder) {
+                held.remove(key);
+                isAnyHeld = !held.isEmpty();
+                woken = latch.waiting;
+            }
+        }
+        woken.forEach(Runnable::run);
+    }
+
+    /** Ends the latches whose time has passed, and wakes all that wait, so that they see their own deadlines. */
+    public void endDue(long nowNanos) {
+        end(latch -> nowNanos - latch.untilNanos >= 0);
+    }
+
+    public void endAll() {
+        end(_ -> true);
+    }
+
+    private void end(Predicate<Latch> isOver) {
+        if (!isAnyHeld) {
+            return;
+        }
+        List<Runnable> woken = new ArrayList<>();
+        synchronized (this) {
+            for (Latch latch : held.sequencedValues()) {
+                woken.addAll(latch.waiting);
+                latch.waiting.clear();
+            }
+            held.sequencedValues().removeIf(isOver);
+            isAnyHeld = !held.isEmpty();
+        }
+        woken.forEach(Runnable::run);
+    }
+}

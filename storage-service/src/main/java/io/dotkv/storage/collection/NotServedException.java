@@ -1,0 +1,35 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Ends a command that this replica cannot run at present. Nothing was changed. */
+public final class NotServedException extends RuntimeException {
+
+    private final Refusal.Reason reason;
+    private final transient @Nullable Key damaged;
+
+    public NotServedException(Refusal.Reason reason, String detail) {
+        super(detail, null, false, false);
+        this.reason = reason;
+        this.damaged = null;
+    }
+
+    NotServedException(DamagedRowException damage) {
+        super(damage.getMessage(), damage, false, false);
+        this.reason = Refusal.Reason.DAMAGED;
+        this.damaged = damage.key();
+    }
+
+    public Refusal.Reason reason() {
+        return reason;
+    }
+
+    /** The key of the row that is damaged, if that is the reason. */
+    public Optional<Key> damaged() {
+        return Optional.ofNullable(damaged);
+    }
+}

@@ -1,0 +1,113 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.View;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The elements of a large sorted set or list in their order. An entry maps the order to the digest of the name. */
+final class OrderIndex {
+
+    private static final int BOUND_BYTES = 64;
+    private static final int MAX_ORDER_BYTES = Element.MAX_RANK_BYTES + Element.MAX_SORTED_NAME_BYTES;
+
+    private final Bytes prefix;
+    private final IndexHeader header;
+    private final Overlay entries = new Overlay();
+
+    OrderIndex(byte[] prefix, IndexHeader header) {
+        this.prefix = Bytes.wrap(prefix);
+        this.header = header;
+    }
+
+    void add(Bytes order, Bytes digest) {
+        entries.put(keyOf(order), digest.array());
+        if (order.compareTo(header.low) < 0) {
+            header.low = cut(order, BOUND_BYTES);
+        }
+        if (header.high != null && order.compareTo(header.high) >= 0) {
+            header.high = boundAbove(order);
+        }
+    }
+
+    void remove(Bytes order) {
+        entries.delete(keyOf(order));
+    }
+
+    void wipe() {
+        entries.wipe();
+        header.low = Bytes.EMPTY;
+        header.high = null;
+    }
+
+    Overlay.Walk walk(View view, Range range, boolean isReverse) {
+        Bytes to = endsAtHigh(range) ? header.high : range.to();
+        return entries.walk(
+                view, keyOf(startsAtLow(range) ? header.low : range.from()), to == null ? end() : keyOf(to), isReverse);
+    }
+
+    /** A walk has begun with this entry. */
+    void foundFirst(Range range, boolean isReverse, Overlay.Entry entry) {
+        if (isReverse && endsAtHigh(range)) {
+            header.high = boundAbove(orderOf(entry));
+        } else if (!isReverse && startsAtLow(range)) {
+            header.low = cut(orderOf(entry), BOUND_BYTES);
+        }
+    }
+
+    Bytes orderOf(Overlay.Entry entry) {
+        return Bytes.wrap(Arrays.copyOfRange(
+                entry.key().array(), prefix.length(), entry.key().length()));
+    }
+
+    void addTo(Engine.Batch batch) {
+        entries.addTo(batch, prefix.array(), end());
+    }
+
+    void written() {
+        entries.written();
+    }
+
+    private boolean startsAtLow(Range range) {
+        return range.from().compareTo(header.low) <= 0;
+    }
+
+    private boolean endsAtHigh(Range range) {
+        return range.to() == null || (header.high != null && range.to().compareTo(header.high) >= 0);
+    }
+
+    /** A short bound above an order, if there is one. */
+    private static @Nullable Bytes boundAbove(Bytes order) {
+        if (order.length() < BOUND_BYTES) {
+            return Range.above(order);
+        }
+        for (int length = BOUND_BYTES; length > 0; length--) {
+            if (order.array()[length - 1] != -1) {
+                return successor(cut(order, length));
+            }
+        }
+        return null;
+    }
+
+    private byte[] keyOf(Bytes order) {
+        return prefix.concat(cut(order, MAX_ORDER_BYTES)).array();
+    }
+
+    private byte[] end() {
+        return successor(prefix).array();
+    }
+
+    /** Behind all that begins with bytes whose last one is not the highest. */
+    static Bytes successor(Bytes bytes) {
+        byte[] next = bytes.array().clone();
+        next[next.length - 1]++;
+        return Bytes.wrap(next);
+    }
+
+    private static Bytes cut(Bytes bytes, int length) {
+        return bytes.length() <= length ? bytes : Bytes.wrap(Arrays.copyOf(bytes.array(), length));
+    }
+}

@@ -1,0 +1,135 @@
+package io.dotkv.storage.collection;
+
+import com.google.common.collect.Iterators;
+import com.google.common.primitives.Longs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.types.ElementLeaves;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One collection of a key: its inline leaves, and its element rows if it has any. After concurrent writes an element
+ * can be in both. It then has the leaves of both, and counts once.
+ */
+final class StoredCollection {
+
+    private static final Comparator<LargeCollection.Found> ASCENDING =
+            Comparator.comparing(LargeCollection.Found::place);
+
+    private final Kind kind;
+    private final List<Leaf> inline;
+    private final @Nullable LargeCollection large;
+
+    /** The digests of the inline elements that also have a row. */
+    private final Set<Bytes> inBoth = new HashSet<>();
+
+    private @Nullable SequencedMap<Bytes, List<Leaf>> named;
+
+    /** @param inline the live leaves of the kind in the row of the key */
+    StoredCollection(Kind kind, List<Leaf> inline, @Nullable LargeCollection large) {
+        this.kind = kind;
+        this.inline = inline;
+        this.large = large;
+    }
+
+    boolean isEmpty() {
+        return inline.isEmpty() && (large == null || large.index().size() == 0);
+    }
+
+    boolean isLarge() {
+        return large != null;
+    }
+
+    long size() {
+        int inlineElements = inlineElements().size();
+        return large == null ? inlineElements : inlineElements + large.index().size() - inBoth.size();
+    }
+
+    @Nullable
+    Element element(Bytes name) {
+        Bytes path = ElementLeaves.pathOf(kind, name);
+        List<Leaf> leaves = new ArrayList<>(large == null ? List.of() : large.leaves(name));
+        for (Leaf leaf : inline) {
+            if (leaf.path().startsWith(path)) {
+                leaves.add(leaf);
+            }
+        }
+        return leaves.isEmpty() ? null : ElementLeaves.element(kind, leaves);
+    }
+
+    Iterator<LargeCollection.Found> walk(Range range, boolean isReverse) {
+        if (kind.isOrdered()) {
+            Comparator<LargeCollection.Found> order = isReverse ? ASCENDING.reversed() : ASCENDING;
+            Iterator<LargeCollection.Found> own = found(Element::order)
+                    .filter(each -> range.contains(each.place()))
+                    .sorted(order)
+                    .iterator();
+            return large == null
+                    ? own
+                    : Iterators.mergeSorted(List.of(own, large.byOrder(range, isReverse, inBoth)), order);
+        }
+        Iterator<LargeCollection.Found> own = found(_ -> Bytes.EMPTY).iterator();
+        return large == null ? own : Iterators.concat(own, large.byDigest(Bytes.EMPTY, inBoth));
+    }
+
+    Iterator<LargeCollection.Found> scan(long fromHash) {
+        Bytes from = Bytes.wrap(Longs.toByteArray(fromHash << 1));
+        Iterator<LargeCollection.Found> own = found(element -> Element.digestOf(element.name()))
+                .filter(each -> each.place().compareTo(from) >= 0)
+                .sorted(ASCENDING)
+                .iterator();
+        return large == null ? own : Iterators.mergeSorted(List.of(own, large.byDigest(from, inBoth)), ASCENDING);
+    }
+
+    private Stream<LargeCollection.Found> found(Function<Element, Bytes> place) {
+        return inlineElements().sequencedValues().stream().map(leaves -> {
+            Element element = ElementLeaves.element(kind, leaves);
+            return new LargeCollection.Found(place.apply(element), () -> element);
+        });
+    }
+
+    private SequencedMap<Bytes, List<Leaf>> inlineElements() {
+        if (named == null) {
+            named = ElementLeaves.byName(kind, inline);
+            if (large != null && !inline.isEmpty()) {
+                joinRows(named, large);
+            }
+        }
+        return named;
+    }
+
+    /** Looks for the rows of inline elements, unless the index remembers that they have none. */
+    private void joinRows(SequencedMap<Bytes, List<Leaf>> elements, LargeCollection rows) {
+        DotSet dots = Row.dotsOf(inline);
+        if (rows.index().onlyInline().containsAll(dots)) {
+            return;
+        }
+        for (Map.Entry<Bytes, List<Leaf>> element : elements.sequencedEntrySet()) {
+            if (element.getValue().addAll(rows.leaves(element.getKey()))) {
+                inBoth.add(Element.digestOf(element.getKey()));
+            }
+        }
+        rows.index().onlyInline(inBoth.isEmpty() ? dots : DotSet.EMPTY);
+    }
+
+    void close() {
+        if (large != null) {
+            large.close();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.dotkv.storage.collection;
+
+import com.google.common.collect.Iterators;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.KeyState;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ordinary key as a command sees it. Its row is read when it is first needed. Close it before anything is staged.
+ */
+public final class StoredKey implements KeyState, AutoCloseable {
+
+    private final Supplier<Row> source;
+    private final Function<Kind, @Nullable LargeCollection> rows;
+    private final long nowMillis;
+    private @Nullable Row stored;
+    private @Nullable Row live;
+    private @Nullable EnumMap<Kind, StoredCollection> collections;
+
+    /** @param rows opens the element rows of a kind that has a head; null if their deadline has passed */
+    StoredKey(Supplier<Row> source, Function<Kind, @Nullable LargeCollection> rows, long nowMillis) {
+        this.source = source;
+        this.rows = rows;
+        this.nowMillis = nowMillis;
+    }
+
+    /** A key whose row has no head. Any one thread. */
+    public static StoredKey ofSmall(Row row, long nowMillis) {
+        return new StoredKey(() -> row, _ -> null, nowMillis);
+    }
+
+    boolean isRead() {
+        return stored != null;
+    }
+
+    /** The row with the leaves that have expired. */
+    Row row() {
+        if (stored == null) {
+            stored = source.get();
+        }
+        return stored;
+    }
+
+    List<Leaf> live() {
+        if (live == null) {
+            live = row().liveAt(nowMillis);
+        }
+        return live.leaves();
+    }
+
+    StoredCollection collection(Kind kind) {
+        if (collections == null) {
+            collections = new EnumMap<>(Kind.class);
+        }
+        return collections.computeIfAbsent(kind, _ -> {
+            List<Leaf> inline = new ArrayList<>(live().size());
+            boolean hasHead = false;
+            for (Leaf leaf : live()) {
+                hasHead |= LargeCollections.headOf(leaf) == kind;
+                if (ElementLeaves.kindOf(leaf) == kind) {
+                    inline.add(leaf);
+                }
+            }
+            return new StoredCollection(kind, inline, hasHead ? rows.apply(kind) : null);
+        });
+    }
+
+    /** The kind of a leaf, or of a head that has elements. */
+    private @Nullable Kind shownKindOf(Leaf leaf) {
+        Kind headed = LargeCollections.headOf(leaf);
+        return headed == null ? ElementLeaves.kindOf(leaf) : collection(headed).isEmpty() ? null : headed;
+    }
+
+    @Override
+    public @Nullable Kind kind() {
+        Leaf newest = null;
+        Kind shown = null;
+        for (Leaf leaf : live()) {
+            Kind kind = shownKindOf(leaf);
+            if (kind != null && (newest == null || Leaf.NEWEST_FIRST.compare(leaf, newest) < 0)) {
+                newest = leaf;
+                shown = kind;
+            }
+        }
+        return shown;
+    }
+
+    @Override
+    public boolean has(Kind kind) {
+        for (Leaf leaf : live()) {
+            if (shownKindOf(leaf) == kind) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public long expiresMillis() {
+        long last = 0;
+        for (Leaf leaf : live()) {
+            if (shownKindOf(leaf) != null) {
+                if (leaf.expiresMillis() == 0) {
+                    return 0;
+                }
+                last = Math.max(last, leaf.expiresMillis());
+            }
+        }
+        return last;
+    }
+
+    @Override
+    public Bytes string() {
+        return ElementLeaves.string(live());
+    }
+
+    @Override
+    public long size(Kind kind) {
+        return collection(kind).size();
+    }
+
+    @Override
+    public @Nullable Element element(Kind kind, Bytes name) {
+        return collection(kind).element(name);
+    }
+
+    @Override
+    public Iterator<Element> walk(Kind kind, Range range, boolean isReverse, long skipped) {
+        Iterator<LargeCollection.Found> found = collection(kind).walk(range, isReverse);
+        for (long left = skipped; left > 0 && found.hasNext(); left--) {
+            found.next();
+        }
+        return elements(found);
+    }
+
+    @Override
+    public long count(Kind kind, Range range) {
+        return range.equals(Range.ALL)
+                ? size(kind)
+                : Iterators.size(collection(kind).walk(range, false));
+    }
+
+    @Override
+    public Iterator<Element> scan(Kind kind, long fromHash) {
+        return elements(collection(kind).scan(fromHash));
+    }
+
+    private static Iterator<Element> elements(Iterator<LargeCollection.Found> found) {
+        return Iterators.transform(found, each -> each.element().get());
+    }
+
+    /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */
+    @Override
+    public Bytes version() {
+        if (kind() == null) {
+            return Bytes.EMPTY;
+        }
+        ByteWriter writer = new ByteWriter(16 * live().size());
+        for (Leaf leaf : live()) {
+            Encoding.writeDot(writer, leaf.dot());
+            Encoding.writeDot(
+                    writer, leaf.renewal() == null ? leaf.dot() : leaf.renewal().dot());
+        }
+        return Element.digestOf(Bytes.wrap(writer.toByteArray()));
+    }
+
+    @Override
+    public void close() {
+        if (collections != null) {
+            for (StoredCollection collection : collections.values()) {
+                collection.close();
+            }
+        }
+    }
+}
