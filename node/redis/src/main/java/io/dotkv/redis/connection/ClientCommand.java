@@ -7,16 +7,21 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.ClientProfile;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -104,7 +109,7 @@ record ClientCommand(RedisPort port) {
         Predicate<ClientConnection> filter = isByAddress
                 ? filterOf(caller, List.of(Bytes.utf8("addr"), words.getFirst()), false)
                 : filterOf(caller, words, true);
-        return each(caller, filter, client -> {
+        return interfere(caller, filter, client -> {
                     if (client.id() == caller.id()) {
                         client.session().quit();
                     } else {
@@ -125,11 +130,23 @@ record ClientCommand(RedisPort port) {
             case "error" -> new Reply.Failed("UNBLOCKED client unblocked via CLIENT UNBLOCK");
             default -> throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         };
-        return each(caller, client -> client.id() == id && client.session().isBlocked(), client -> {
+        return interfere(caller, client -> client.id() == id && client.session().isBlocked(), client -> {
                     client.session().unblock(answer);
                     return true;
                 })
                 .thenApply(unblocked -> Reply.of(unblocked.size()));
+    }
+
+    /** What an admin does to connections is audited. */
+    private <T> CompletionStage<List<T>> interfere(
+            ClientConnection caller, Predicate<ClientConnection> filter, Function<ClientConnection, T> action) {
+        List<Access> needed = caller.login().isAdmin() ? List.of(Access.Role.ADMIN.anywhere()) : List.of();
+        return caller.session().execute(new Operation.Authorize(needed)).thenCompose(result -> {
+            if (result instanceof Result.Failed<?> failed) {
+                return CompletableFuture.failedFuture(new CommandException(((Reply.Failed) Errors.of(failed)).text()));
+            }
+            return each(caller, filter, action);
+        });
     }
 
     private <T> CompletionStage<List<T>> each(
