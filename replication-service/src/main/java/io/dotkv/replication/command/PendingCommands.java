@@ -51,15 +51,12 @@ public final class PendingCommands extends Timers.Alarm {
     /** No further command is begun after so many bytes of replies, and no more than that are sent in one call. */
     private static final long CALL_BYTES = 1 << 20;
 
-    /** Tells whether a replica may lack acknowledged writes. */
-    public interface Lag {
-        boolean mayLag(Topology topology, PartitionId partition, ReplicaClient replica);
-    }
+    
 
     private final RunCommands operation;
     private final List<Command> commands;
     private final RequestPorts port;
-    private final Lag lag;
+    private final LagCheck lag;
     private final CommandRoute route = new CommandRoute();
     private final CommandResults results;
     private final long heldUntilNanos;
@@ -70,7 +67,7 @@ public final class PendingCommands extends Timers.Alarm {
     private int sent;
     private boolean isOver;
 
-    private PendingCommands(RunCommands operation, List<Command> commands, RequestPorts port, Lag lag) {
+    private PendingCommands(RunCommands operation, List<Command> commands, RequestPorts port, LagCheck lag) {
         this.operation = operation;
         this.commands = commands;
         this.port = port;
@@ -83,7 +80,7 @@ public final class PendingCommands extends Timers.Alarm {
 
     /** Admits the operation and begins it. If the stage is cancelled, no further command is begun. */
     public static CompletionStage<Result<List<Result<Executed>>>> start(
-            RunCommands operation, RequestPorts port, Lag lag) {
+            RunCommands operation, RequestPorts port, LagCheck lag) {
         List<Command> commands = new ArrayList<>(operation.commands().size());
         long bytes = 0;
         for (Command command : operation.commands()) {

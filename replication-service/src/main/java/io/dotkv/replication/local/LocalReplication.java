@@ -1,5 +1,6 @@
 package io.dotkv.replication.local;
 
+import io.dotkv.replication.command.LagCheck;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.commands.Executed;
@@ -74,7 +75,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final @Nullable OwnStorage own;
     private final LocalReplicationAdmin admin;
     private final FallbackProposer fallbacks;
-    private final StrictKeys strict;
+    private final LagCheck lag;
+private final StrictKeys strict;
     private final Feeds feeds;
     private final Subscription watch;
     private volatile @Nullable Topology topology;
@@ -111,7 +113,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
-        this.fallbacks = new FallbackProposer(cluster);
+        this.lag = new LagCheck(requests, this.own == null ? (_, _, _) -> false : this.own::mayLag);
+this.fallbacks = new FallbackProposer(cluster);
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
@@ -201,8 +204,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands commands) {
         return PendingCommands.start(
                 commands,
-                requests,
-                (current, partition, replica) -> own != null && own.mayLag(current, partition, replica));
+                requests, lag);
     }
 
     /** @param view what the client gets of a row */

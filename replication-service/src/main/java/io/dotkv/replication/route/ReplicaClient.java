@@ -165,7 +165,10 @@ public final class ReplicaClient {
         return state() != lookedState || (believedUp && !(heard && pulledUnder >= placement && storage.isReachable()));
     }
 
-    /** For how long it has been as it is. */
+    /** Whether it is as it was when that was last {@linkplain #look noted}. */
+public boolean isAsNoted() { return state() == lookedState; }
+
+/** For how long it has been as it is. */
     public long unchangedForNanos(long nowNanos) {
         return nowNanos - changedNanos;
     }

@@ -1,0 +1,126 @@
+package io.dotkv.replication.command;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import io.dotkv.kernel.DotSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import io.dotkv.kernel.NodeId;
+import java.util.Optional;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.storage.api.Requests;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import io.dotkv.replication.route.Topology;
+/**
+ * Tells whether the replica that is to run a command may lack acknowledged writes. The key is then read at a quorum
+ * first.
+ *
+ * <p>A node knows that of its own replica. Another one is doubted for half a minute after a replica of the partition was
+ * lost or has returned. A check ends that earlier: it fetches the clocks of the others, and waits until the doubted
+ * storage has all their events.
+ *
+ * <p>Any thread.
+ */
+public final class LagCheck {
+
+    private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** After so long all coordinators send their writes to a replica that has returned. */
+    private static final long NOTICED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int LOOKS = 8;
+
+    /** Tells whether the own replica of a partition may lack acknowledged writes. */
+    public interface OwnLag {
+        boolean mayLag(Topology topology, PartitionId partition, ReplicaClient own);
+    }
+
+    private final RequestPorts port;
+    private final OwnLag own;
+
+    /** By node, when the last check began that it has passed. */
+    private final Map<NodeId, Long> passedNanos = new ConcurrentHashMap<>();
+
+    private final Set<NodeId> running = ConcurrentHashMap.newKeySet();
+
+    public LagCheck(RequestPorts port, OwnLag own) {
+        this.port = port;
+        this.own = own;
+    }
+
+    boolean mayLag(Topology topology, PartitionId partition, ReplicaClient replica) {
+        if (replica.isOwn()) {
+            return own.mayLag(topology, partition, replica);
+        } else if (!topology.all().getFirst().isOwn()) {
+            // Only a node with a storage follows who is lost and returns.
+            return false;
+        }
+        long nowNanos = port.clock().monotonicNanos();
+        long quietNanos = DOUBT_NANOS;
+        for (ReplicaClient each : topology.ranked(partition)) {
+            quietNanos = Math.min(quietNanos, each.isAsNoted() ? each.unchangedForNanos(nowNanos) : 0);
+        }
+        Long passed = quietNanos < DOUBT_NANOS ? passedNanos.get(replica.node()) : null;
+        if (quietNanos >= DOUBT_NANOS || (passed != null && quietNanos - (nowNanos - passed) >= NOTICED_NANOS)) {
+            return false;
+        }
+        if (quietNanos >= NOTICED_NANOS && running.add(replica.node())) {
+            check(topology, replica, nowNanos);
+        }
+        return true;
+    }
+
+    private void check(Topology topology, ReplicaClient doubted, long beganNanos) {
+        CompletionStage<Optional<List<PartitionClock>>> all = CompletableFuture.completedFuture(Optional.of(List.of()));
+        for (ReplicaClient other : topology.all()) {
+            if (!other.equals(doubted) && other.isReachable()) {
+                all = all.thenCombine(
+                        clocksOf(other),
+                        (some, more) -> some.flatMap(first -> more.map(second -> Stream.concat(first.stream(), second.stream()).toList())));
+            }
+        }
+        var _ = all.thenAccept(wanted ->
+                wanted.ifPresentOrElse(clocks -> compare(doubted, clocks, beganNanos, LOOKS), () -> end(doubted)));
+    }
+
+    private void compare(ReplicaClient doubted, List<PartitionClock> wanted, long beganNanos, int looks) {
+        var _ = clocksOf(doubted).thenAccept(found -> {
+            if (found.isPresent() && hasAll(found.get(), wanted)) {
+                passedNanos.put(doubted.node(), beganNanos);
+                end(doubted);
+            } else if (looks > 1 && !port.admission().isClosed()) {
+                port.timers().run(() -> compare(doubted, wanted, beganNanos, looks - 1), AGAIN_NANOS);
+            } else {
+                end(doubted);
+            }
+        });
+    }
+
+    private static boolean hasAll(List<PartitionClock> held, List<PartitionClock> wanted) {
+        Map<PartitionId, DotSet> clocks = new HashMap<>();
+        held.forEach(each -> clocks.put(each.partition(), each.clock()));
+        return wanted.stream()
+                .allMatch(each -> clocks.getOrDefault(each.partition(), each.clock()).containsAll(each.clock()));
+    }
+
+    private void end(ReplicaClient doubted) {
+        port.timers().run(() -> running.remove(doubted.node()), AGAIN_NANOS);
+    }
+
+    private static CompletionStage<Optional<List<PartitionClock>>> clocksOf(ReplicaClient replica) {
+        return replica.storage()
+                .call(new Requests.Clocks(Set.of()))
+                .handle((outcome, _) -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
+                        ? Optional.of(clocks)
+                        : Optional.empty());
+    }
+}
