@@ -1,30 +1,31 @@
 package io.dotkv.replication.command;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.dotkv.kernel.NodeId;
 import java.util.Optional;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.storage.api.Requests;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import io.dotkv.replication.route.Topology;
+import java.util.stream.Stream;
+
 /**
  * Tells whether the replica that is to run a command may lack acknowledged writes. The key is then read at a quorum
  * first.
  *
- * <p>A node knows that of its own replica. Another one is doubted for half a minute after a replica of the partition was
- * lost or has returned. A check ends that earlier: it fetches the clocks of the others, and waits until the doubted
+ * <p>A node knows that of its own replica. Another one is doubted for half a minute after a replica of the partition
+ * was lost or has returned. A check ends that earlier: it fetches the clocks of the others, and waits until the doubted
  * storage has all their events.
  *
  * <p>Any thread.
@@ -85,7 +86,8 @@ public final class LagCheck {
             if (!other.equals(doubted) && other.isReachable()) {
                 all = all.thenCombine(
                         clocksOf(other),
-                        (some, more) -> some.flatMap(first -> more.map(second -> Stream.concat(first.stream(), second.stream()).toList())));
+                        (some, more) -> some.flatMap(first -> more.map(second ->
+                                Stream.concat(first.stream(), second.stream()).toList())));
             }
         }
         var _ = all.thenAccept(wanted ->
@@ -109,7 +111,8 @@ public final class LagCheck {
         Map<PartitionId, DotSet> clocks = new HashMap<>();
         held.forEach(each -> clocks.put(each.partition(), each.clock()));
         return wanted.stream()
-                .allMatch(each -> clocks.getOrDefault(each.partition(), each.clock()).containsAll(each.clock()));
+                .allMatch(each ->
+                        clocks.getOrDefault(each.partition(), each.clock()).containsAll(each.clock()));
     }
 
     private void end(ReplicaClient doubted) {
@@ -119,8 +122,9 @@ public final class LagCheck {
     private static CompletionStage<Optional<List<PartitionClock>>> clocksOf(ReplicaClient replica) {
         return replica.storage()
                 .call(new Requests.Clocks(Set.of()))
-                .handle((outcome, _) -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
-                        ? Optional.of(clocks)
-                        : Optional.empty());
+                .handle((outcome, _) ->
+                        outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
+                                ? Optional.of(clocks)
+                                : Optional.empty());
     }
 }

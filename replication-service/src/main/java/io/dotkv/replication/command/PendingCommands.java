@@ -51,8 +51,6 @@ public final class PendingCommands extends Timers.Alarm {
     /** No further command is begun after so many bytes of replies, and no more than that are sent in one call. */
     private static final long CALL_BYTES = 1 << 20;
 
-    
-
     private final RunCommands operation;
     private final List<Command> commands;
     private final RequestPorts port;

@@ -1,6 +1,5 @@
 package io.dotkv.replication.local;
 
-import io.dotkv.replication.command.LagCheck;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.commands.Executed;
@@ -28,6 +27,7 @@ import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
+import io.dotkv.replication.command.LagCheck;
 import io.dotkv.replication.command.PendingCommands;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.JoinedRow;
@@ -76,7 +76,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final LocalReplicationAdmin admin;
     private final FallbackProposer fallbacks;
     private final LagCheck lag;
-private final StrictKeys strict;
+    private final StrictKeys strict;
     private final Feeds feeds;
     private final Subscription watch;
     private volatile @Nullable Topology topology;
@@ -114,7 +114,7 @@ private final StrictKeys strict;
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
         this.lag = new LagCheck(requests, this.own == null ? (_, _, _) -> false : this.own::mayLag);
-this.fallbacks = new FallbackProposer(cluster);
+        this.fallbacks = new FallbackProposer(cluster);
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
@@ -202,9 +202,7 @@ this.fallbacks = new FallbackProposer(cluster);
 
     /** Runs commands on ordinary keys. */
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands commands) {
-        return PendingCommands.start(
-                commands,
-                requests, lag);
+        return PendingCommands.start(commands, requests, lag);
     }
 
     /** @param view what the client gets of a row */

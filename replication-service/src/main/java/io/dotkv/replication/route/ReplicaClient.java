@@ -166,9 +166,11 @@ public final class ReplicaClient {
     }
 
     /** Whether it is as it was when that was last {@linkplain #look noted}. */
-public boolean isAsNoted() { return state() == lookedState; }
+    public boolean isAsNoted() {
+        return state() == lookedState;
+    }
 
-/** For how long it has been as it is. */
+    /** For how long it has been as it is. */
     public long unchangedForNanos(long nowNanos) {
         return nowNanos - changedNanos;
     }
