@@ -46,7 +46,6 @@ final class CollectionRequest {
     final Key key;
     private final Message message;
     private final Consistency level;
-    private final boolean isNamed;
     private final String id;
     private final long deadlineNanos;
 
@@ -60,7 +59,6 @@ final class CollectionRequest {
         }
         this.level = check.level(levelOf(field("consistency")));
         String given = (String) field("request_id");
-        this.isNamed = given != null;
         this.id = given == null ? ids.get() : check.requestId(given);
     }
 
@@ -143,7 +141,9 @@ final class CollectionRequest {
     /** The request as a command whose reply is no error when it is encoded. */
     <T> Decoded<?, T> run(String verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
         Command command = new Command(Verbs.named(verb), key, arguments);
-        RunCommands run = new RunCommands(List.of(command), level, idOf(verb), 0, isNamed, deadlineNanos);
+        // An id that is made here is told to the client, which may repeat the write under it.
+        boolean writes = command.verb().writes();
+        RunCommands run = new RunCommands(List.of(command), level, idOf(verb), 0, writes, deadlineNanos);
         return new Decoded<>(
                 check.passed(run),
                 result -> switch (result.flatMap(List::getFirst)) {
@@ -151,7 +151,7 @@ final class CollectionRequest {
                         new Result.Done<>(encode.encode(succeeded(done.reply())));
                     case Result.Failed<Executed> failed -> failed.retyped();
                 },
-                command.verb().writes(),
+                writes,
                 id);
     }
 
