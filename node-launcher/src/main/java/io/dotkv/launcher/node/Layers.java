@@ -80,6 +80,7 @@ final class Layers {
     private final Diagnostics diagnostics;
     private final List<LayerService> services = new ArrayList<>();
     private volatile NodeIdentity self = NodeIdentity.UNKNOWN;
+    private volatile int replicas = 1;
     private @Nullable LocalStorage storage;
     private @Nullable LocalGossip gossip;
     private @Nullable LocalCluster cluster;
@@ -142,7 +143,10 @@ final class Layers {
     }
 
     private void follow(Cluster members) {
-        var _ = members.watch(view -> self = view.identity());
+        var _ = members.watch(view -> {
+            self = view.identity();
+            view.agreement().ifPresent(agreed -> replicas = agreed.layout().replicas());
+        });
         ports.security().follow(members);
     }
 
@@ -187,6 +191,11 @@ final class Layers {
     /** Of a process with the replication layer. */
     Bus bus() {
         return Objects.requireNonNull(bus);
+    }
+
+    /** How many replicas a key has. */
+    int replicas() {
+        return replicas;
     }
 
     CallObservers observers() {

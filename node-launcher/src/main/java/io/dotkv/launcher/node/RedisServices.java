@@ -2,11 +2,13 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.bus.KeyWakeups;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.pubsub.KeyspaceEvents;
@@ -67,6 +69,7 @@ final class RedisServices {
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
                 () -> Node.isServing(layers.replication()));
+        DataCommands.addTo(sessions, new KeyWakeups(layers.bus()), layers::replicas);
         ScriptCommands.addTo(
                 sessions.commands(), ScriptLimits.of(settings.memory().scriptBytes()));
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(sessions.commands());

@@ -13,6 +13,11 @@ public record Request(List<Bytes> words) {
         return new String(words.getFirst().array(), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
     }
 
+    /** The words after the one with this index. The name is word 0. */
+    public List<Bytes> after(int word) {
+        return words.subList(word + 1, words.size());
+    }
+
     /** About how much memory it holds. */
     public long sizeBytes() {
         long bytes = 64;

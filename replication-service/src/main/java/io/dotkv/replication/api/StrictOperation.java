@@ -77,8 +77,14 @@ public sealed interface StrictOperation<R> extends Operation<R> {
      * Reads the keys with a prefix in so many groups.
      *
      * @param token of the page before; empty for the first
+     * @param after the name of the group after which a first page begins; empty for the start
      */
-    record ScanGroups(Bytes prefix, String token, int groups, long deadlineNanos) implements StrictOperation<Page> {
+    record ScanGroups(Bytes prefix, String token, Bytes after, int groups, long deadlineNanos)
+            implements StrictOperation<Page> {
+
+        public ScanGroups(Bytes prefix, String token, int groups, long deadlineNanos) {
+            this(prefix, token, Bytes.EMPTY, groups, deadlineNanos);
+        }
 
         @Override
         public List<Access> access() {

@@ -38,7 +38,7 @@ public final class StrictOperations {
             }
             case StrictOperation.Transact transact -> transact(caller, transact);
             case StrictOperation.ScanGroups scan ->
-                scans.page(scan.prefix(), scan.token(), scan.groups(), scan.deadlineNanos());
+                scans.page(scan.prefix(), scan.token(), scan.after(), scan.groups(), scan.deadlineNanos());
             case StrictOperation.Next next ->
                 sequences.next(next.name(), next.count(), next.cache(), next.after(), next.deadlineNanos());
         };

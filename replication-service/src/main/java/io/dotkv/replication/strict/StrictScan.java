@@ -56,14 +56,15 @@ public final class StrictScan {
      * Reads up to so many groups.
      *
      * @param token of the page before; empty for the first
+     * @param start the name of the group after which a first page begins
      */
-    public CompletionStage<Result<Page>> page(Bytes prefix, String token, int groups, long deadlineNanos) {
+    public CompletionStage<Result<Page>> page(Bytes prefix, String token, Bytes start, int groups, long deadlineNanos) {
         Topology topology = keys.port().topology().get();
         if (topology == null) {
             return Result.refused(FailureMessages.noCluster(SUBJECT));
         }
         StrictPageTokens tokens = new StrictPageTokens(topology.agreement().clusterKey(), prefix);
-        Optional<Bytes> after = token.isEmpty() ? Optional.of(Bytes.EMPTY) : tokens.open(token);
+        Optional<Bytes> after = token.isEmpty() ? Optional.of(start) : tokens.open(token);
         if (after.isEmpty()) {
             return Result.refused(new Failure(
                     Failure.Reason.MALFORMED_TOKEN,

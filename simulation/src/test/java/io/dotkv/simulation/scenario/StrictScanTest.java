@@ -45,7 +45,7 @@ class StrictScanTest {
     private static CompletionStage<Result<StrictOperation.Page>> page(
             ScriptedNode node, String prefix, String token, int groups) {
         return new StrictScan(node.replication().strict(), node.replication())
-                .page(Bytes.utf8(prefix), token, groups, node.deadlineNanos());
+                .page(Bytes.utf8(prefix), token, Bytes.EMPTY, groups, node.deadlineNanos());
     }
 
     /** Each page comes from another node. */

@@ -1,25 +1,35 @@
 package io.dotkv.redis.blocking;
 
-import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Subscription;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
-/** Tells other nodes that a key which they wait for has got elements. A message may be lost. Any thread. */
+/** Tells other nodes that a key which they wait for has got elements. A wake-up may be lost. Any thread. */
 public interface WakeUps {
 
     /** For a node that is alone. */
     WakeUps NONE = new WakeUps() {
         @Override
-        public Subscription listen(int database, Bytes key, Runnable woken) {
+        public Subscription watch(int database, Key key, Runnable woken) {
             return () -> {};
         }
 
         @Override
-        public void announce(int database, Bytes key) {}
+        public CompletionStage<Void> settled() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void wake(int database, Key key) {}
     };
 
-    /** @param woken is called on any thread */
-    Subscription listen(int database, Bytes key, Runnable woken);
+    /** @param woken is called on any thread, and must not block */
+    Subscription watch(int database, Key key, Runnable woken);
 
-    /** Follows each addition to a list or sorted set, so it is cheap while nobody listens. */
-    void announce(int database, Bytes key);
+    /** Ends when the other nodes know of the watches so far. */
+    CompletionStage<Void> settled();
+
+    /** Follows each addition to a list or sorted set, so it is cheap while nobody watches. */
+    void wake(int database, Key key);
 }

@@ -3,23 +3,27 @@ package io.dotkv.redis.bus;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.proto.bus.v1.Space;
+import io.dotkv.redis.blocking.WakeUps;
 import java.util.concurrent.CompletionStage;
 
 /** Tells other nodes that a key which their clients wait for has got elements. A wake-up may be lost. Any thread. */
-public record KeyWakeups(Bus bus) {
+public record KeyWakeups(Bus bus) implements WakeUps {
 
     /** @param woken is called on any thread, and must not block. Never, if the bus has no room */
+    @Override
     public Subscription watch(int database, Key key, Runnable woken) {
         Subscription listening = bus.subscribe(topicOf(database, key), (_, _) -> woken.run());
         return listening != null ? listening : () -> {};
     }
 
     /** Ends when the other nodes know of the watches so far. What they add afterwards causes a wake-up. */
+    @Override
     public CompletionStage<Void> settled() {
         return bus.settled();
     }
 
     /** Costs a lookup for each node that has ever listened. */
+    @Override
     public void wake(int database, Key key) {
         bus.signal(topicOf(database, key));
     }

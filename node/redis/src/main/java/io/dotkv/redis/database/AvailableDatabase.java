@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class AvailableDatabase implements Database {
 
     /** The most groups whose latches a program takes. With more it is not isolated. */
-    static final int MAX_LATCHED_GROUPS = 64;
+    static final int MAX_LATCHED_GROUPS = 256;
 
     private final Databases databases;
 
@@ -32,15 +32,14 @@ final class AvailableDatabase implements Database {
     }
 
     @Override
-    public CompletionStage<Reply> run(Requester caller, Scope scope, Program program) {
+    public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         SortedMap<Bytes, Bytes> groups = scope.groups();
-        if (groups.size() > (scope.isolation() == Scope.Isolation.REQUIRED ? MAX_LATCHED_GROUPS : 1)) {
-            return caller.guard(
-                    () -> program.run(new DirectKeyspace(0, (some, origin) -> send(caller, some, 0, origin))));
+        if (scope.isSeparable() ? groups.size() > 1 || scope.keys().size() == 1 : groups.size() > MAX_LATCHED_GROUPS) {
+            return new DirectKeyspace(0, (some, origin) -> send(caller, some, 0, origin)).carryOut(caller, program);
         }
-        Latches latches = new Latches(caller, (some, holder) -> send(caller, some, holder, null));
-        Keyspace keyspace = new DirectKeyspace(0, (some, origin) -> send(caller, some, latches.holderOf(some), origin));
-        return caller.guard(() -> latches.take(groups.values()).thenCompose(_ -> program.run(keyspace)))
+        HeldLatches latches = new HeldLatches(caller, (some, holder) -> send(caller, some, holder, null));
+        return new DirectKeyspace(0, (some, origin) -> send(caller, some, latches.holderOf(some), origin))
+                .carryOut(caller, keyspace -> latches.take(groups.values()).thenCompose(_ -> program.run(keyspace)))
                 .whenComplete((_, _) -> latches.release());
     }
 
@@ -56,8 +55,9 @@ final class AvailableDatabase implements Database {
                 // Some of them may be allowed.
                 send(caller, commands.subList(0, commands.size() / 2), holder, origin);
             case Result.Failed<?> failed ->
-                CompletableFuture.completedFuture(
-                        commands.stream().map(each -> failed(each, failed)).toList());
+                CompletableFuture.completedFuture(commands.stream()
+                        .map(each -> Errors.executed(each, failed))
+                        .toList());
         });
     }
 
@@ -68,16 +68,11 @@ final class AvailableDatabase implements Database {
             Command command = commands.get(all.size());
             Executed executed = switch (result) {
                 case Result.Done<Executed>(Executed done) -> done;
-                case Result.Failed<Executed> failed -> failed(command, failed);
+                case Result.Failed<Executed> failed -> Errors.executed(command, failed);
             };
             databases.executed(caller, 0, command, executed, origin);
             all.add(executed);
         }
         return all;
-    }
-
-    private static Executed failed(Command command, Result.Failed<?> failed) {
-        Reply reply = Errors.of(command.verb().writes() ? failed : new Result.NotApplied<>(failed.failure()));
-        return new Executed(reply, Executed.Effect.NONE, 0);
     }
 }

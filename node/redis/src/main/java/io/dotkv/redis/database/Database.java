@@ -18,7 +18,7 @@ public interface Database {
      */
     CompletionStage<List<Executed>> run(Requester caller, List<Command> commands);
 
-    CompletionStage<Reply> run(Requester caller, Scope scope, Program program);
+    CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program);
 
     /** Whether so many commands with so many bytes leave room for another in one call. */
     static boolean hasRoom(int commands, long bytes) {

@@ -38,7 +38,7 @@ public final class Databases {
         this.clock = clock;
         this.random = random;
         this.settings = settings;
-        this.all = List.of(new AvailableDatabase(this));
+        this.all = List.of(new AvailableDatabase(this), new StrictDatabase(this));
     }
 
     public Database get(int number) {

@@ -14,6 +14,7 @@ final class DirectKeyspace implements Keyspace {
     private final int database;
     private final Sender sender;
     private @Nullable String origin;
+    private boolean mayHaveChanged;
 
     /** Runs the first of some commands, as {@link Database#run(Requester, List)} does. */
     @FunctionalInterface
@@ -24,6 +25,11 @@ final class DirectKeyspace implements Keyspace {
     DirectKeyspace(int database, Sender sender) {
         this.database = database;
         this.sender = sender;
+    }
+
+    /** Runs a program. Its reply does not say that nothing was applied if something was. */
+    CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
+        return caller.guard(() -> program.run(this)).thenApply(reply -> mayHaveChanged ? Errors.partly(reply) : reply);
     }
 
     @Override
@@ -45,7 +51,11 @@ final class DirectKeyspace implements Keyspace {
                         bytes += commands.get(to++).sizeBytes();
                     }
                     return sender.send(commands.subList(from, to), origin).thenApply(some -> {
-                        some.forEach(each -> replies.add(each.reply()));
+                        for (Executed each : some) {
+                            mayHaveChanged |= each.effect() != Executed.Effect.NONE
+                                    || Errors.hasCode(each.reply(), Errors.UNKNOWN);
+                            replies.add(each.reply());
+                        }
                         return true;
                     });
                 })
@@ -58,7 +68,7 @@ final class DirectKeyspace implements Keyspace {
     }
 
     @Override
-    public void afterCommit(Runnable effect) {
+    public void afterCommit(Runnable effect, long sizeBytes) {
         effect.run();
     }
 

@@ -1,6 +1,9 @@
 package io.dotkv.redis.database;
 
+import com.google.common.base.Throwables;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
@@ -18,6 +21,8 @@ public final class Errors {
     public static final String UNKNOWN = "UNKNOWN";
 
     public static final Reply CROSSSLOT = new Reply.Failed("CROSSSLOT Keys in request don't hash to the same slot");
+
+    static final String ENDED = "ERR the script or transaction has ended";
 
     private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
@@ -39,7 +44,7 @@ public final class Errors {
 
     /** The reply for what a handler has thrown. Anything but a {@link CommandException} is a defect, and is logged. */
     public static Reply of(Throwable thrown) {
-        if (com.google.common.base.Throwables.getRootCause(thrown) instanceof CommandException refusal) {
+        if (Throwables.getRootCause(thrown) instanceof CommandException refusal) {
             return refusal.reply();
         }
         return of(new Result.Unknown<>(defect(thrown)));
@@ -62,5 +67,26 @@ public final class Errors {
             throw new CommandException(text);
         }
         return reply;
+    }
+
+    /** @throws CommandException if the operation has failed */
+    public static <T> T orThrow(Result<T> result) {
+        if (result instanceof Result.Failed<T> failed) {
+            orThrow(of(failed));
+        }
+        return result.orElseThrow();
+    }
+
+    /** The reply of a command of which some steps have taken effect. It cannot say that nothing was applied. */
+    public static Reply partly(Reply reply) {
+        return reply instanceof Reply.Failed(String text) && text.startsWith(NOT_APPLIED)
+                ? new Reply.Failed(UNKNOWN + " The command was applied in part." + text.substring(NOT_APPLIED.length()))
+                : reply;
+    }
+
+    /** A command whose operation has failed. The outcome of a read is never unknown. */
+    static Executed executed(Command command, Result.Failed<?> failed) {
+        Reply reply = of(command.verb().writes() ? failed : new Result.NotApplied<>(failed.failure()));
+        return new Executed(reply, Executed.Effect.NONE, 0);
     }
 }

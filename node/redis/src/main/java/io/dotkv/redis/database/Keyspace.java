@@ -22,11 +22,23 @@ public interface Keyspace {
         return run(List.of(command)).thenApply(List::getFirst);
     }
 
+    /** The same, but an error reply fails the stage with a {@link CommandException}. */
+    default CompletionStage<List<Reply>> require(List<Command> commands) {
+        return run(commands).thenApply(replies -> {
+            replies.forEach(Errors::orThrow);
+            return replies;
+        });
+    }
+
+    default CompletionStage<Reply> require(Command command) {
+        return run(command).thenApply(Errors::orThrow);
+    }
+
     /** Whether the changes of this run can still be dropped, and the program be run again. */
     boolean isTentative();
 
     /** Runs an effect once the changes so far are certain: at once, or after the commit, or never. */
-    void afterCommit(Runnable effect);
+    void afterCommit(Runnable effect, long sizeBytes);
 
     /**
      * Names the client's command of which the next commands are steps, for {@link ChangeListener listeners}; null for

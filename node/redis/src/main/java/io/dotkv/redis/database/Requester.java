@@ -5,15 +5,20 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +30,7 @@ public final class Requester {
     private final RandomSource random;
     private @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
-    private int copies;
+    private int copies = Integer.MAX_VALUE;
 
     /** A key of a database. */
     record Place(int database, Bytes key) {}
@@ -63,6 +68,20 @@ public final class Requester {
         return ended;
     }
 
+    /**
+     * Fails with a {@link CommandException} unless it has a role for all these keys. A command of several steps asks
+     * first, so that it is not denied half way.
+     */
+    public CompletionStage<Void> require(Access.Role role, List<Bytes> keys) {
+        Principal principal = Objects.requireNonNull(context).caller();
+        return keys.stream()
+                .map(role::on)
+                .filter(access -> !principal.has(access))
+                .findFirst()
+                .map(access -> execute(new Operation.Authorize(List.of(access))).thenAccept(Errors::orThrow))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
     /** Starts something that may throw, or end on any thread. The stage never fails. */
     public CompletionStage<Reply> guard(Supplier<CompletionStage<Reply>> start) {
         CompletableFuture<Reply> started;
@@ -86,7 +105,7 @@ public final class Requester {
         try {
             do {
                 more = step.get().toCompletableFuture();
-            } while (more.state() == java.util.concurrent.Future.State.SUCCESS && more.resultNow());
+            } while (more.state() == Future.State.SUCCESS && more.resultNow());
         } catch (RuntimeException e) {
             more = CompletableFuture.failedFuture(e);
         }
@@ -101,9 +120,11 @@ public final class Requester {
         });
     }
 
-    /** How many replicas have confirmed its last change; 0 before the first. */
-    public int copies() {
-        return copies;
+    /**
+     * How many of so many replicas have confirmed its last change: all before the first, a majority of a strict one.
+     */
+    public int copiesAmong(int replicas) {
+        return copies == 0 ? Consistency.QUORUM.required(replicas) : Math.min(copies, replicas);
     }
 
     void confirmedBy(int replicas) {

@@ -7,21 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The keys that a program is known to use, and what it asks for them. It may use more.
+ * The keys that a program is known to use. It may use more. Over one group every program is isolated.
  *
+ * @param isSeparable whether its commands may stand alone if the keys are of several groups. Otherwise database 0 takes
+ *     the latches of all, and database 1 refuses it
  * @param writes false if it changes nothing
  */
-public record Scope(List<Bytes> keys, Isolation isolation, boolean writes) {
-
-    /** What a program needs when its keys are of several groups. Over one group each is isolated. */
-    public enum Isolation {
-        /** Latches in database 0; refused in database 1. */
-        REQUIRED,
-        /** None in database 0; refused in database 1. */
-        WHERE_STRICT,
-        /** None: each command stands alone. */
-        NONE
-    }
+public record Scope(List<Bytes> keys, boolean isSeparable, boolean writes) {
 
     /** One key of each group, by the group's name. */
     public SortedMap<Bytes, Bytes> groups() {

@@ -2,7 +2,7 @@
  * The two databases. {@link io.dotkv.redis.database.Databases} has both, and tells
  * {@link io.dotkv.redis.database.ChangeListener listeners} what commands have changed. A
  * {@link io.dotkv.redis.database.Database} runs commands on one key, and
- * {@link io.dotkv.redis.database.Program programs}, which see it as a {@link io.dotkv.redis.database.Keyspace}. All
+ * {@link io.dotkv.redis.database.KeyProgram programs}, which see it as a {@link io.dotkv.redis.database.Keyspace}. All
  * goes through the client API in the name of a {@link io.dotkv.redis.database.Requester}.
  */
 @NullMarked

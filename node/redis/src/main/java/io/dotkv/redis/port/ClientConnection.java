@@ -9,8 +9,8 @@ import io.dotkv.redis.resp.BadFrameException;
 import io.dotkv.redis.resp.ReplyEncoder;
 import io.dotkv.redis.resp.RequestDecoder;
 import io.dotkv.redis.session.CommandSpec;
-import io.dotkv.redis.session.Connection;
 import io.dotkv.redis.session.Queueing;
+import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.tls.DeniedException;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the loop of the connection.
  */
 @SuppressWarnings("NullAway.Init") // Netty calls handlerAdded before anything else.
-public final class ClientConnection extends ChannelDuplexHandler implements Connection {
+public final class ClientConnection extends ChannelDuplexHandler implements ReplyChannel {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final long ENDING_POLL_MILLIS = 5;

@@ -1,5 +1,6 @@
 package io.dotkv.redis.session;
 
+import com.google.common.collect.Sets;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
@@ -57,7 +58,7 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
     }
 
     private static Set<Flag> setOf(Flag... flags) {
-        return com.google.common.collect.Sets.immutableEnumSet(Arrays.asList(flags));
+        return Sets.immutableEnumSet(Arrays.asList(flags));
     }
 
     public boolean has(Flag flag) {
@@ -87,7 +88,6 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
     public Scope scopeOf(Request request) {
         List<Bytes> names = keys.in(request);
         names.forEach(KeyNames::checked);
-        return new Scope(
-                names, has(Flag.SEPARABLE) ? Scope.Isolation.NONE : Scope.Isolation.REQUIRED, !has(Flag.READONLY));
+        return new Scope(names, has(Flag.SEPARABLE), !has(Flag.READONLY));
     }
 }

@@ -77,7 +77,8 @@ final class Dispatcher {
     private void begin(Request request) {
         CommandSpec command = node.commands().find(request.words().getFirst());
         Queueing queueing = session.queueing();
-        Reply.Failed refusal = command == null ? Refusals.unknown(request) : Refusals.of(session, command, request);
+        Reply.Failed refusal =
+                command == null ? RequestRules.unknown(request) : RequestRules.refusal(session, command, request);
         if (refusal != null) {
             answer(queueing == null ? refusal : queueing.refused(command, refusal), command);
         } else if (queueing != null && !Objects.requireNonNull(command).has(CommandSpec.Flag.UNQUEUED)) {

@@ -23,14 +23,14 @@ public sealed interface Handler {
         CompletionStage<Reply> run(Session session, Request request);
     }
 
-    /** A {@link Program} over the keys that its spec finds. Inside another program it shares that one's keyspace. */
+    /** A {@link KeyProgram} over the keys that its spec finds. Inside another program it shares that one's keyspace. */
     @FunctionalInterface
     non-sealed interface OnKeys extends Handler {
         CompletionStage<Reply> run(Session session, Request request, Keyspace keyspace);
     }
 
-    /** Runs one way when a client sends it, and another inside a transaction or script, where it cannot wait. */
-    record Waiting(Local alone, OnKeys nested) implements Handler {}
+    /** Runs one way when a client sends it, and another inside a transaction or script. */
+    record TwoWays(Local alone, OnKeys nested) implements Handler {}
 
     /** A local command that answers at once. */
     static Local immediate(BiFunction<Session, Request, Reply> answer) {

@@ -1,8 +1,8 @@
 package io.dotkv.redis.session;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,10 +36,9 @@ public record KeyPositions(int first, int last, int step, int countAt) {
             keys.add(words.get(at));
         }
         if (countAt > 0) {
-            Integer count = com.google.common.primitives.Ints.tryParse(
-                    new String(words.get(countAt).array(), StandardCharsets.ISO_8859_1));
-            if (count != null && count > 0 && count < words.size() - countAt) {
-                keys.addAll(words.subList(countAt + 1, countAt + 1 + count));
+            long count = Argument.asInteger(words.get(countAt)).orElse(0);
+            if (count > 0 && count < words.size() - countAt) {
+                keys.addAll(words.subList(countAt + 1, countAt + 1 + (int) count));
             }
         }
         return keys;

@@ -27,7 +27,7 @@ public final class Session {
     public static final Reply NO_REPLY = new Reply.Items(Reply.Shape.PUSH, List.of());
 
     private final Sessions node;
-    private final Connection connection;
+    private final ReplyChannel connection;
     private final Requester caller;
     private final Dispatcher dispatcher;
     private final LinkedHashMap<Class<?>, Object> states = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ public final class Session {
     private boolean isSubscribed;
     private boolean isClosed;
 
-    Session(Sessions node, Connection connection, Requester caller) {
+    Session(Sessions node, ReplyChannel connection, Requester caller) {
         this.node = node;
         this.connection = connection;
         this.caller = caller;
@@ -129,7 +129,7 @@ public final class Session {
         return node.databases();
     }
 
-    public Connection connection() {
+    public ReplyChannel connection() {
         return connection;
     }
 
@@ -218,7 +218,7 @@ public final class Session {
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(
                         _ -> {
-                            Reply refusal = Refusals.inScript(command, request);
+                            Reply refusal = RequestRules.inScript(command, request);
                             return refusal != null
                                     ? CompletableFuture.completedFuture(refusal)
                                     : runInside(keyspace, Objects.requireNonNull(command), request);
@@ -232,10 +232,10 @@ public final class Session {
         return caller.guard(() -> switch (command.handler()) {
             case Handler.OnKey(Verb verb) -> keyspace.run(CommandSpec.commandOf(verb, request));
             case Handler.OnKeys program -> program.run(this, request, keyspace);
-            case Handler.Waiting waiting -> waiting.nested().run(this, request, keyspace);
+            case Handler.TwoWays both -> both.nested().run(this, request, keyspace);
             case Handler.Local local
             when keyspace.isTentative() && command.has(CommandSpec.Flag.EFFECT) -> {
-                keyspace.afterCommit(() -> caller.guard(() -> local.run(this, request)));
+                keyspace.afterCommit(() -> caller.guard(() -> local.run(this, request)), request.sizeBytes());
                 yield CompletableFuture.completedFuture(Reply.of(0));
             }
             case Handler.Local local -> local.run(this, request);
@@ -246,7 +246,7 @@ public final class Session {
     CompletionStage<Reply> run(CommandSpec command, Request request) {
         return switch (command.handler()) {
             case Handler.Local local -> local.run(this, request);
-            case Handler.Waiting waiting -> waiting.alone().run(this, request);
+            case Handler.TwoWays both -> both.alone().run(this, request);
             case Handler.OnKey _, Handler.OnKeys _ ->
                 databases()
                         .get(database)

@@ -28,7 +28,7 @@ public final class Sessions {
      * @param scheduler on which the session and its connection are used
      * @param context null if the client has to authenticate
      */
-    public Session open(Connection connection, Scheduler scheduler, @Nullable RequestContext context) {
+    public Session open(ReplyChannel connection, Scheduler scheduler, @Nullable RequestContext context) {
         Requester caller = databases.newRequester(scheduler);
         caller.context(context);
         return new Session(this, connection, caller);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a group of strict keys: the value of one CASPaxos register. All times count from the moment of this
@@ -211,7 +212,7 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
         for (Transaction.Change change : transaction.changes()) {
             switch (change) {
                 case Transaction.Put put ->
-                    changed.put(put.key(), new Entry(put.value(), version + 1, put.ttlMillis()));
+                    changed.compute(put.key(), (_, old) -> new Entry(put.value(), version + 1, ttlOf(put, old)));
                 case Transaction.Delete delete -> changed.remove(delete.key());
                 case Transaction.Expire expire ->
                     changed.computeIfPresent(
@@ -228,6 +229,10 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
         return changed.size() > MAX_KEYS || sizeBytes(changed) > MAX_BYTES
                 ? Receipt.Status.GROUP_FULL
                 : Receipt.Status.APPLIED;
+    }
+
+    private static long ttlOf(Transaction.Put put, @Nullable Entry old) {
+        return put.ttlMillis() != Transaction.Put.KEEP_TTL ? put.ttlMillis() : old == null ? 0 : old.ttlMillis;
     }
 
     /** Whether all these conditions hold. */

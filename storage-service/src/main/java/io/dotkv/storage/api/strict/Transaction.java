@@ -40,7 +40,14 @@ public record Transaction(List<Condition> conditions, List<Change> changes) {
     }
 
     /** Sets the value and the time to live. */
-    public record Put(Bytes key, Bytes value, long ttlMillis) implements Change {}
+    public record Put(Bytes key, Bytes value, long ttlMillis) implements Change {
+
+        /**
+         * As the time to live: the key keeps its own. A proposer that does not know this refuses it as malformed, and
+         * another is tried. What is stored is the same in either case.
+         */
+        public static final long KEEP_TTL = -1;
+    }
 
     /** Removes the value. */
     public record Delete(Bytes key) implements Change {}

@@ -116,7 +116,8 @@ public final class PaxosCodec {
         List<Transaction.Change> changes = new ArrayList<>();
         for (TransactionPart part : message.getPartsList()) {
             Bytes key = AlgebraCodec.decode(part.getKey());
-            long ttlMillis = AlgebraCodec.millis(part.getTtlMillis());
+            boolean keepsTtl = part.hasPut() && part.getTtlMillis() == Transaction.Put.KEEP_TTL;
+            long ttlMillis = keepsTtl ? Transaction.Put.KEEP_TTL : AlgebraCodec.millis(part.getTtlMillis());
             switch (part.getKindCase()) {
                 case HAS_VERSION -> conditions.add(new Transaction.HasVersion(key, part.getHasVersion()));
                 case HAS_VALUE ->

@@ -4,7 +4,7 @@ import io.dotkv.commands.Reply;
 import org.jspecify.annotations.Nullable;
 
 /** The way to a client. Its session calls it on the session's scheduler. */
-public interface Connection {
+public interface ReplyChannel {
 
     /**
      * Encodes a reply in the session's present {@linkplain Session#protocol protocol}.

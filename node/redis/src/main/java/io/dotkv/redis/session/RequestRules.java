@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Why a request does not reach its handler, in the words of Valkey. */
-final class Refusals {
+final class RequestRules {
 
     private static final int SHOWN_BYTES = 128;
 
-    private Refusals() {}
+    private RequestRules() {}
 
     /** Null if the session may run or queue it. */
-    static Reply.@Nullable Failed of(Session session, CommandSpec command, Request request) {
+    static Reply.@Nullable Failed refusal(Session session, CommandSpec command, Request request) {
         if (!command.takes(request.words().size())) {
             return arity(command);
         } else if (!session.isAuthenticated() && !command.has(CommandSpec.Flag.NO_AUTH)) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  * runs, and leaves other effects to {@link Keyspace#afterCommit}. An error reply does not undo its earlier changes.
  */
 @FunctionalInterface
-public interface Program {
+public interface KeyProgram {
 
     /** Is called on the caller's scheduler. The stage may complete on any thread. */
     CompletionStage<Reply> run(Keyspace keyspace);

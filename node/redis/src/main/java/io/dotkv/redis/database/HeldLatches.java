@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On the caller's scheduler.
  */
-final class Latches {
+final class HeldLatches {
 
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 4;
     private static final long MAX_BYTES = 16 << 20;
@@ -47,7 +47,7 @@ final class Latches {
     private CompletionStage<?> renewal = CompletableFuture.completedFuture(null);
     private boolean isReleased;
 
-    Latches(Requester caller, BiFunction<List<Command>, Long, CompletionStage<List<Executed>>> sender) {
+    HeldLatches(Requester caller, BiFunction<List<Command>, Long, CompletionStage<List<Executed>>> sender) {
         this.caller = caller;
         this.sender = sender;
         this.holder = caller.random().nextLong() | 1;
@@ -72,9 +72,7 @@ final class Latches {
 
     /** Notes the keys of commands that are about to be sent. */
     long holderOf(List<Command> commands) {
-        if (isReleased) {
-            throw new CommandException("ERR the script or transaction has ended");
-        }
+        CommandException.unless(!isReleased, Errors.ENDED);
         for (Command command : commands) {
             if (keys.add(command.key())) {
                 heldBytes += KEY_OVERHEAD_BYTES + command.key().bytes().length();

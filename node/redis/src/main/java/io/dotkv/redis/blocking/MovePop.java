@@ -1,0 +1,72 @@
+package io.dotkv.redis.blocking;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.blocking.EndPop.End;
+import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Moves an element between lists. It pushes before it pops, so a fault can leave the element in both, but not in none.
+ */
+record MovePop(Key source, Key target, End from, End to) implements Pop {
+
+    /** Reads {@code source destination END END}. */
+    static MovePop of(List<Bytes> words) {
+        return of(words, End.named(words.get(2), true), End.named(words.get(3), true));
+    }
+
+    static MovePop of(List<Bytes> words, End from, End to) {
+        return new MovePop(KeyNames.checked(words.get(0)), KeyNames.checked(words.get(1)), from, to);
+    }
+
+    @Override
+    public List<Key> sources() {
+        return List.of(source);
+    }
+
+    @Override
+    public String sizeVerb() {
+        return "llen";
+    }
+
+    @Override
+    public Scope scopeOf(List<Key> sources) {
+        return new Scope(List.of(source.bytes(), target.bytes()), false, true);
+    }
+
+    @Override
+    public CompletionStage<Reply> takeFrom(Session session, Key ignored, Keyspace keyspace) {
+        return session.caller()
+                .require(Access.Role.READ_WRITE, List.of(source.bytes()))
+                .thenCompose(_ ->
+                        keyspace.require(Command.of("lindex", source, Argument.of(from == End.LEFT ? 0 : -1))))
+                .thenCompose(seen -> seen instanceof Reply.Bulk(Bytes element)
+                        ? move(element, keyspace).thenApply(_ -> seen)
+                        : CompletableFuture.completedFuture(Reply.NIL));
+    }
+
+    /** If a fault has ended the latch, the pop can find another element. That one goes back. */
+    private CompletionStage<Reply> move(Bytes element, Keyspace keyspace) {
+        return keyspace.require(Command.of(to.push(), target, element))
+                .thenCompose(_ -> keyspace.require(Command.of(from.pop, source)))
+                .thenCompose(popped -> popped instanceof Reply.Bulk(Bytes other) && !other.equals(element)
+                        ? keyspace.require(Command.of(from.push(), source, other))
+                        : CompletableFuture.completedFuture(popped));
+    }
+
+    /** The element is safe in the target. */
+    @Override
+    public List<Command> undo(Reply reply) {
+        return List.of();
+    }
+}

@@ -1,0 +1,171 @@
+package io.dotkv.redis.blocking;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.Session;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A blocking command until it is answered. Its attempts and its end follow each other, so an element that is being
+ * popped when the time is over is still delivered. What was popped for a client that has gone is pushed back.
+ *
+ * <p>On the session's scheduler, but for {@link #offer}.
+ */
+final class Waiter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Waiter.class);
+
+    /** Finds what came without a wake-up: by gRPC, or from the other side of a cut. */
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Session session;
+    private final WaitingLines lines;
+    private final Pop pop;
+    private final String name;
+    private final int database;
+    private final CompletableFuture<Reply> answer = new CompletableFuture<>();
+    private CompletionStage<?> last = CompletableFuture.completedFuture(null);
+    private Scheduler.Cancellable timeout = () -> {};
+    private Scheduler.Cancellable poll = () -> {};
+
+    Waiter(Session session, WaitingLines lines, Pop pop, String name) {
+        this.session = session;
+        this.lines = lines;
+        this.pop = pop;
+        this.name = name;
+        this.database = session.database();
+    }
+
+    /** @param timeoutNanos 0 for none */
+    CompletionStage<Reply> start(long timeoutNanos) {
+        last = run(pop.scopeOf(pop.sources()), keyspace -> pop.takeFromFirst(session, keyspace))
+                .thenCompose(reply -> {
+                    if (!(reply instanceof Reply.Nil) || session.isClosed()) {
+                        return deliver(reply);
+                    }
+                    block(timeoutNanos);
+                    return CompletableFuture.completedFuture(null);
+                });
+        return answer;
+    }
+
+    private void block(long timeoutNanos) {
+        session.blocked(this::end);
+        if (timeoutNanos > 0) {
+            timeout = session.scheduler().schedule(() -> end(null), timeoutNanos);
+        }
+        pollLater();
+        lines.join(this, database, pop.sources());
+    }
+
+    private void pollLater() {
+        poll = session.scheduler()
+                .schedule(
+                        () -> {
+                            pollLater();
+                            pop.sources().forEach(key -> lines.poll(this, database, key));
+                        },
+                        POLL_NANOS);
+    }
+
+    private void end(@Nullable Reply reply) {
+        last = last.thenRun(() -> answer(reply == null ? Reply.NIL_ARRAY : reply));
+    }
+
+    /**
+     * Tries one of its keys, and gives whether the next waiter should. Any thread.
+     *
+     * @param caused is told of the serving of those who wait for the target of a move
+     */
+    CompletionStage<Boolean> offer(Key key, Consumer<CompletionStage<?>> caused) {
+        return CompletableFuture.completedFuture(key)
+                .thenComposeAsync(
+                        _ -> {
+                            CompletionStage<Boolean> tried = last.thenCompose(_ -> attempt(key, caused));
+                            last = tried;
+                            return tried;
+                        },
+                        session.scheduler()::execute);
+    }
+
+    /** It reads first: the pop of an idle waiter could otherwise have an unknown outcome at each fault. */
+    private CompletionStage<Boolean> attempt(Key key, Consumer<CompletionStage<?>> caused) {
+        if (answer.isDone() || session.isClosed()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return run(
+                        new Scope(List.of(key.bytes()), true, false),
+                        keyspace -> keyspace.run(Command.of(pop.sizeVerb(), key)))
+                .thenCompose(size -> size instanceof Reply.Int(long elements) && elements > 0 && !session.isClosed()
+                        ? run(pop.scopeOf(List.of(key)), keyspace -> pop.takeFrom(session, key, keyspace))
+                                .thenCompose(reply -> ended(reply, caused))
+                        : looked(size));
+    }
+
+    /** A key of another kind may be what a later waiter wants. */
+    private CompletionStage<Boolean> looked(Reply size) {
+        if (size instanceof Reply.Int || Errors.hasCode(size, Errors.NOT_APPLIED)) {
+            return CompletableFuture.completedFuture(session.isClosed());
+        } else if (!Errors.hasCode(size, CommandException.WRONG_TYPE)) {
+            answer(size);
+        }
+        return CompletableFuture.completedFuture(true);
+    }
+
+    private CompletionStage<Boolean> ended(Reply reply, Consumer<CompletionStage<?>> caused) {
+        if (reply instanceof Reply.Nil || Errors.hasCode(reply, Errors.NOT_APPLIED)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletionStage<?> served = session.databases().serveWaiters(session.caller());
+        if (served != null) {
+            caused.accept(served);
+        }
+        return deliver(reply).thenApply(_ -> true);
+    }
+
+    private CompletionStage<Void> deliver(Reply reply) {
+        if (!session.isClosed() || !(reply instanceof Reply.Items)) {
+            answer(reply);
+            return CompletableFuture.completedFuture(null);
+        }
+        List<Command> undo = pop.undo(reply);
+        Scope scope = new Scope(undo.stream().map(each -> each.key().bytes()).toList(), true, true);
+        return run(scope, keyspace -> keyspace.require(undo).thenApply(_ -> Reply.OK))
+                .thenAccept(undone -> {
+                    if (undone instanceof Reply.Failed(String why)) {
+                        LOG.warn("What {} has popped for a client that has gone may be lost: {}", name, why);
+                    }
+                    answer(Reply.NIL_ARRAY);
+                });
+    }
+
+    private CompletionStage<Reply> run(Scope scope, KeyProgram program) {
+        return session.databases().get(database).run(session.caller(), scope, keyspace -> {
+            keyspace.stepsOf(name);
+            return program.run(keyspace);
+        });
+    }
+
+    private void answer(Reply reply) {
+        if (!answer.isDone()) {
+            timeout.cancel();
+            poll.cancel();
+            lines.leave(this, database, pop.sources());
+            session.blocked(null);
+            answer.complete(reply);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Receipt;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Database 1: the strict keys. Each program is an optimistic transaction on one group. It runs on copies of the keys,
+ * and commits if all that it has read still have their versions. Otherwise it runs again, on the values that the
+ * refusal brings.
+ *
+ * <p>A program takes effect at its commit. One that changes nothing takes effect at its only read, or else at a last
+ * read that finds the same versions. That holds for error replies too.
+ *
+ * <p>Source: Kung and Robinson, <i>On Optimistic Methods for Concurrency Control</i>, 1981.
+ */
+final class StrictDatabase implements Database {
+
+    private static final Failure CONTENDED = new Failure(
+            Failure.Reason.DEADLINE, "Nothing was changed: other clients kept the keys busy until the deadline.");
+
+    private final Databases databases;
+    private final GroupTurns turns = new GroupTurns();
+
+    StrictDatabase(Databases databases) {
+        this.databases = databases;
+    }
+
+    @Override
+    public CompletionStage<List<Executed>> run(Requester caller, List<Command> commands) {
+        return send(caller, commands, null);
+    }
+
+    @Override
+    public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
+        if (scope.groups().size() > 1) {
+            return scope.isSeparable()
+                    ? new DirectKeyspace(1, (some, origin) -> send(caller, some, origin)).carryOut(caller, program)
+                    : CompletableFuture.completedFuture(Errors.CROSSSLOT);
+        }
+        return transact(caller, scope, run -> caller.guard(() -> program.run(run)))
+                .thenApply(result -> switch (result) {
+                    case Result.Done<Reply>(Reply reply) -> reply;
+                    case Result.Failed<Reply> failed -> Errors.of(failed);
+                });
+    }
+
+    /** The first commands that are of one group share a transaction. */
+    private CompletionStage<List<Executed>> send(Requester caller, List<Command> commands, @Nullable String origin) {
+        Bytes group = KeySpace.groupOf(commands.getFirst().key().bytes());
+        List<Command> first = commands.stream()
+                .takeWhile(each -> KeySpace.groupOf(each.key().bytes()).equals(group))
+                .toList();
+        Scope scope = new Scope(
+                first.stream().map(each -> each.key().bytes()).toList(),
+                false,
+                first.stream().anyMatch(each -> each.verb().writes()));
+        return transact(caller, scope, run -> CompletableFuture.completedFuture(run.runFirst(first, origin)))
+                .thenCompose(result -> switch (result) {
+                    case Result.Done<List<Executed>>(List<Executed> all) -> CompletableFuture.completedFuture(all);
+                    case Result.NotApplied<?>(Failure failure)
+                    when first.size() > 1 && mayBeOfOneCommand(failure) ->
+                        send(caller, first.subList(0, first.size() / 2), origin);
+                    case Result.Failed<?> failed ->
+                        CompletableFuture.completedFuture(first.stream()
+                                .map(each -> Errors.executed(each, failed))
+                                .toList());
+                });
+    }
+
+    private static boolean mayBeOfOneCommand(Failure failure) {
+        return failure.reason() == Failure.Reason.DENIED || failure.reason() == Failure.Reason.CHANGE_IMPOSSIBLE;
+    }
+
+    private <T> CompletionStage<Result<T>> transact(
+            Requester caller, Scope scope, Function<StrictRun, CompletionStage<T>> body) {
+        Attempts<T> attempts = new Attempts<>(caller, body);
+        return scope.writes() && !scope.keys().isEmpty()
+                ? turns.inTurn(
+                        KeySpace.groupOf(scope.keys().getFirst()), caller.scheduler(), () -> attempts.start(scope))
+                : attempts.start(scope);
+    }
+
+    /** The runs of one program. No run begins after the deadline. */
+    private final class Attempts<T> {
+        private final Requester caller;
+        private final Function<StrictRun, CompletionStage<T>> body;
+        private final long deadlineNanos = databases.deadlineNanos();
+        private StrictRun run;
+        private Result<T> result = new Result.NotApplied<>(CONTENDED);
+
+        Attempts(Requester caller, Function<StrictRun, CompletionStage<T>> body) {
+            this.caller = caller;
+            this.body = body;
+            this.run = new StrictRun(databases, caller);
+        }
+
+        CompletionStage<Result<T>> start(Scope scope) {
+            return Requester.repeat(() -> databases.clock().monotonicNanos() - deadlineNanos >= 0
+                            ? CompletableFuture.completedFuture(false)
+                            : attempt(scope))
+                    .handle((_, thrown) -> thrown == null ? result : new Result.Unknown<>(Errors.defect(thrown)));
+        }
+
+        /** Gives whether it has to run again. */
+        private CompletionStage<Boolean> attempt(Scope scope) {
+            return run.load(scope.keys()).thenCompose(_ -> {
+                Result.Failed<?> unread = run.failure();
+                if (unread != null) {
+                    result = unread.retyped();
+                    return CompletableFuture.completedFuture(false);
+                }
+                return body.apply(run)
+                        .thenCompose(value -> run.commit().thenApply(verdict -> conflicts(verdict, value)));
+            });
+        }
+
+        private boolean conflicts(Result<StrictOperation.Verdict> ended, T value) {
+            if (ended instanceof Result.Done<StrictOperation.Verdict>(StrictOperation.Verdict verdict)
+                    && verdict.status() != Receipt.Status.APPLIED) {
+                run = new StrictRun(databases, caller);
+                run.take(verdict.current());
+                return true;
+            }
+            result = ended.map(_ -> value);
+            if (result instanceof Result.Done<T>) {
+                run.committed();
+            }
+            return false;
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.Receipt;
+import io.dotkv.storage.api.strict.Transaction;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a program in database 1, on copies of the keys of one group. Its time stands still. After a read has
+ * failed, or it has grown too large, all its commands fail and it cannot commit.
+ */
+final class StrictRun implements Keyspace {
+
+    private static final long MAX_BYTES = 32 << 20;
+    private static final Failure TOO_LARGE = new Failure(
+            Failure.Reason.CHANGE_IMPOSSIBLE,
+            "Nothing was changed: the script or transaction needs more than 32 MiB for its keys and commands.");
+    private static final StrictOperation.Verdict UNCHANGED =
+            new StrictOperation.Verdict(Receipt.Status.APPLIED, 0, List.of(), List.of());
+
+    private final Databases databases;
+    private final Requester caller;
+    private final LinkedHashMap<Bytes, StrictCopy> copies = new LinkedHashMap<>();
+    private final List<Runnable> effects = new ArrayList<>();
+    private long nowMillis;
+    private long heldBytes;
+    private int reads;
+    private Result.@Nullable Failed<?> failure;
+    private @Nullable String origin;
+    private boolean isOver;
+
+    StrictRun(Databases databases, Requester caller) {
+        this.databases = databases;
+        this.caller = caller;
+    }
+
+    Result.@Nullable Failed<?> failure() {
+        return failure;
+    }
+
+    /** Reads those of the keys that it has no copy of, at one instant. */
+    CompletionStage<?> load(List<Bytes> keys) {
+        List<Bytes> missing =
+                keys.stream().filter(key -> !copies.containsKey(key)).distinct().toList();
+        if (missing.isEmpty() || failure != null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletionStage<Result<List<StrictOperation.Entry>>> read = missing.size() == 1
+                ? caller.execute(new StrictOperation.Get(missing.getFirst(), databases.deadlineNanos()))
+                        .thenApply(result -> result.map(List::of))
+                : caller.execute(new StrictOperation.Transact(Transaction.READ, missing, "", databases.deadlineNanos()))
+                        .thenApply(result -> result.map(StrictOperation.Verdict::current));
+        return read.thenAccept(result -> {
+            switch (result) {
+                case Result.Done<List<StrictOperation.Entry>>(List<StrictOperation.Entry> entries) -> take(entries);
+                case Result.Failed<?> failed -> failure = new Result.NotApplied<>(failed.failure());
+            }
+        });
+    }
+
+    /** Takes keys that were read at one instant. */
+    void take(List<StrictOperation.Entry> entries) {
+        if (reads++ == 0) {
+            nowMillis = databases.clock().wallMillis();
+        }
+        for (StrictOperation.Entry entry : entries) {
+            copies.put(entry.key(), StrictCopy.of(entry, nowMillis));
+            hold(256L + entry.key().length());
+        }
+    }
+
+    private void hold(long bytes) {
+        heldBytes += bytes;
+        if (heldBytes > MAX_BYTES && failure == null) {
+            failure = new Result.NotApplied<>(TOO_LARGE);
+        }
+    }
+
+    @Override
+    public CompletionStage<List<Reply>> run(List<Command> commands) {
+        CommandException.unless(!isOver, Errors.ENDED);
+        List<Bytes> keys = commands.stream().map(each -> each.key().bytes()).toList();
+        if (Stream.concat(copies.sequencedKeySet().stream().limit(1), keys.stream())
+                        .map(KeySpace::groupOf)
+                        .distinct()
+                        .count()
+                > 1) {
+            return CompletableFuture.completedFuture(Collections.nCopies(commands.size(), Errors.CROSSSLOT));
+        }
+        return load(keys).thenApply(_ -> {
+            Replies replies = new Replies();
+            commands.forEach(command -> replies.add(execute(command).reply()));
+            return replies.list();
+        });
+    }
+
+    /** Runs commands on keys that it has, until their replies are large. */
+    List<Executed> runFirst(List<Command> commands, @Nullable String name) {
+        origin = name;
+        List<Executed> all = new ArrayList<>();
+        for (long bytes = 0; all.size() < commands.size() && bytes < Group.MAX_BYTES; ) {
+            all.add(execute(commands.get(all.size())));
+            bytes += Reply.weightBytes(all.getLast().reply());
+        }
+        return all;
+    }
+
+    private Executed execute(Command command) {
+        if (failure != null) {
+            return Errors.executed(command, failure);
+        }
+        MemoryValue value =
+                Objects.requireNonNull(copies.get(command.key().bytes())).value();
+        int lengthBefore = value.string().length();
+        Executed executed = value.run(
+                command, nowMillis, caller.newId(), databases.settings().maxValueBytes());
+        if (executed.effect() != Executed.Effect.NONE) {
+            String name = origin;
+            effects.add(() -> databases.executed(caller, 1, command, executed, name));
+            hold(command.sizeBytes()
+                    + Reply.weightBytes(executed.reply())
+                    + Math.max(0, value.string().length() - lengthBefore));
+        }
+        return executed;
+    }
+
+    /** Ends it. A verdict other than applied has the present values of its keys. */
+    CompletionStage<Result<StrictOperation.Verdict>> commit() {
+        isOver = true;
+        if (failure != null) {
+            return CompletableFuture.completedFuture(failure.retyped());
+        }
+        List<Transaction.Change> changes = copies.sequencedValues().stream()
+                .flatMap(copy -> copy.change(nowMillis).stream())
+                .toList();
+        if (changes.isEmpty() && reads <= 1) {
+            return Result.done(UNCHANGED);
+        }
+        Transaction transaction = new Transaction(
+                copies.sequencedValues().stream().map(StrictCopy::condition).toList(), changes);
+        if (transaction.sizeBytes() > 2L * Group.MAX_BYTES) {
+            return Result.refused(new Failure(
+                    Failure.Reason.CHANGE_IMPOSSIBLE,
+                    "Nothing was changed: a group holds at most " + Group.MAX_BYTES + " bytes."));
+        }
+        return caller.execute(new StrictOperation.Transact(
+                transaction, List.copyOf(copies.sequencedKeySet()), "", databases.deadlineNanos()));
+    }
+
+    void committed() {
+        effects.forEach(Runnable::run);
+    }
+
+    @Override
+    public int database() {
+        return 1;
+    }
+
+    @Override
+    public boolean isTentative() {
+        return true;
+    }
+
+    @Override
+    public void afterCommit(Runnable effect, long sizeBytes) {
+        hold(sizeBytes);
+        if (failure == null) {
+            effects.add(effect);
+        }
+    }
+
+    @Override
+    public void stepsOf(@Nullable String name) {
+        origin = name;
+    }
+}

@@ -1,0 +1,63 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.PopCommands;
+import io.dotkv.redis.blocking.WakeUps;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.transaction.TransactionCommands;
+import java.util.function.IntSupplier;
+
+/** Adds all commands on data that are no verbs. */
+public final class DataCommands {
+
+    private DataCommands() {}
+
+    /** @param replicas how many replicas a key has */
+    public static void addTo(Sessions sessions, WakeUps wakeUps, IntSupplier replicas) {
+        CommandTable table = sessions.commands();
+        table.add(
+                CommandSpec.local("select", 2, Handler.immediate(DataCommands::select), Flag.NO_MULTI, Flag.NO_SCRIPT));
+        table.add(CommandSpec.local(
+                "wait", 3, Handler.immediate((session, request) -> copies(session, request, replicas.getAsInt()))));
+        TransactionCommands.addTo(table);
+        PopCommands.addTo(sessions, wakeUps);
+        EachKeyCommands.addTo(table);
+        CopyCommands.addTo(table);
+        AlgebraRequest.addTo(table);
+        KeyspaceCommands.addTo(table);
+        new ScanCommand().addTo(table);
+        SortCommand.addTo(table);
+        CommonSubsequence.addTo(table);
+    }
+
+    private static Reply select(Session session, Request request) {
+        session.select(databaseOf(session, request.words().get(1)));
+        return Reply.OK;
+    }
+
+    static int databaseOf(Session session, Bytes word) {
+        long number = Argument.integer(word);
+        CommandException.unless(number >= 0 && number < session.databases().count(), "ERR DB index is out of range");
+        return (int) number;
+    }
+
+    /**
+     * A write is answered when its level is reached, so there is nothing to wait for. One copy stands for the primary.
+     */
+    private static Reply copies(Session session, Request request, int replicas) {
+        Argument.integer(request.words().get(1));
+        long timeout = Argument.integer(
+                request.words().get(2), Long.MIN_VALUE, "ERR timeout is not an integer or out of range");
+        CommandException.unless(timeout >= 0, "ERR timeout is negative");
+        return Reply.of(Math.max(0, session.caller().copiesAmong(replicas) - 1));
+    }
+}

@@ -1,0 +1,85 @@
+package io.dotkv.redis.keys;
+
+import com.google.common.collect.Lists;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a key holds.
+ *
+ * @param kind null if it is absent
+ */
+record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
+
+    /** Of a page that is read or written, and of one lookup. */
+    static final int PAGE_ELEMENTS = 1_000;
+
+    static CompletionStage<List<Described>> all(List<Bytes> names, Keyspace keyspace) {
+        return keyspace.require(EachKeyCommands.each(Verbs.named(".describe"), names))
+                .thenApply(replies -> IntStream.range(0, names.size())
+                        .mapToObj(at -> of(new Key(names.get(at)), ReplyParts.items(replies.get(at))))
+                        .toList());
+    }
+
+    private static Described of(Key key, List<Reply> parts) {
+        Kind kind = parts.getFirst() instanceof Reply.Bulk(Bytes name) ? Kind.valueOf(Argument.shown(name)) : null;
+        return new Described(key, kind, ReplyParts.number(parts.get(1)), ReplyParts.number(parts.get(2)));
+    }
+
+    /** @throws CommandException if it holds another kind */
+    void requireOneOf(Kind... kinds) {
+        CommandException.unless(kind == null || List.of(kinds).contains(kind), CommandException.WRONG_TYPE);
+    }
+
+    /** Hands out the elements page by page, until the reader gives false. A string is one element. */
+    CompletionStage<Void> read(Keyspace keyspace, Function<List<Element>, CompletionStage<Boolean>> reader) {
+        if (kind == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Bytes name = Bytes.utf8(kind.name());
+        Bytes[] cursor = {Bytes.EMPTY};
+        return Requester.repeat(() -> keyspace.require(
+                        Command.of(".page", key, name, cursor[0], Argument.of(PAGE_ELEMENTS)))
+                .thenCompose(reply -> {
+                    List<Reply> parts = ReplyParts.items(reply);
+                    cursor[0] = ReplyParts.bytes(parts.getFirst());
+                    List<Element> page = Lists.partition(ReplyParts.items(parts.get(3)), 3).stream()
+                            .map(three -> new Element(
+                                    ReplyParts.bytes(three.get(0)),
+                                    ReplyParts.bytes(three.get(1)),
+                                    ReplyParts.bytes(three.get(2))))
+                            .toList();
+                    return reader.apply(page).thenApply(more -> more && !cursor[0].isEmpty());
+                }));
+    }
+
+    /** The scores of some names in a set or sorted set: 1 in a set, and NaN for one that is absent. */
+    CompletionStage<double[]> scoresOf(List<Bytes> names, Keyspace keyspace) {
+        Verb verb = Verbs.named(kind == Kind.SET ? "smismember" : "zmscore");
+        return keyspace.require(Lists.partition(names, PAGE_ELEMENTS).stream()
+                        .map(some -> new Command(verb, key, List.copyOf(some)))
+                        .toList())
+                .thenApply(all -> all.stream()
+                        .flatMap(some -> ReplyParts.items(some).stream())
+                        .mapToDouble(one -> one instanceof Reply.Real(double score)
+                                ? score
+                                : one.equals(Reply.of(1)) ? 1 : Double.NaN)
+                        .toArray());
+    }
+}

@@ -1,0 +1,76 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A key that is replaced by a collection, which is written in parts. The first part deletes what it held. */
+final class Destination {
+
+    private static final long PART_BYTES = 1 << 20;
+
+    private final Keyspace keyspace;
+    private final Key key;
+    private final Kind kind;
+    private final long expiresMillis;
+    private boolean isBegun;
+    private long size;
+
+    Destination(Keyspace keyspace, Key key, Kind kind, long expiresMillis) {
+        this.keyspace = keyspace;
+        this.key = key;
+        this.kind = kind;
+        this.expiresMillis = expiresMillis;
+    }
+
+    boolean isBegun() {
+        return isBegun;
+    }
+
+    Described described() {
+        return new Described(key, kind, size, expiresMillis);
+    }
+
+    /** Gives true. Nothing follows a part that has failed. */
+    CompletionStage<Boolean> write(List<Element> elements) {
+        Iterator<Element> left = elements.iterator();
+        return Requester.repeat(() -> left.hasNext() ? writePart(left) : CompletableFuture.completedFuture(false))
+                .thenApply(_ -> true);
+    }
+
+    private CompletionStage<Boolean> writePart(Iterator<Element> left) {
+        List<Bytes> words = new ArrayList<>(
+                List.of(Bytes.utf8(kind.name()), Argument.of(isBegun ? 0 : 1), Argument.of(expiresMillis)));
+        for (long bytes = 0; left.hasNext() && bytes < PART_BYTES && words.size() <= 3 * Described.PAGE_ELEMENTS; ) {
+            Element element = left.next();
+            Collections.addAll(words, element.name(), element.rank(), element.value());
+            bytes += element.sizeBytes();
+        }
+        isBegun = true;
+        return keyspace.require(new Command(Verbs.named(".load"), key, words)).thenApply(reply -> {
+            size = ReplyParts.number(reply);
+            return true;
+        });
+    }
+
+    /** Writes the last elements, and replies with the size. Without any the key is deleted. */
+    CompletionStage<Reply> finish(List<Element> last) {
+        return write(last)
+                .thenCompose(_ -> isBegun
+                        ? ReplyParts.done(size)
+                        : keyspace.require(Command.of("del", key)).thenApply(_ -> Reply.of(0)));
+    }
+}

@@ -1,0 +1,183 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.types.DataType;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.PageToken;
+import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.ScanPage;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.storage.api.ScanRange;
+import io.dotkv.storage.api.strict.Group;
+import io.dotkv.storage.api.strict.KeySpace;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The keys of a database that begin with a prefix, in an order that is the same on every node: by their bytes in
+ * database 0, and by their groups in database 1.
+ */
+record KeyListing(Session session, int database, Bytes prefix) {
+
+    static final int MAX_PAGE_KEYS = 1_000;
+
+    /** A pattern and a key are matched in at most the product of their lengths. */
+    private static final int MAX_PATTERN_BYTES = 1_024;
+
+    /** How long one command may list keys. */
+    private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** @param kinds none if the key has only types that commands do not see */
+    record Listed(Bytes key, Set<Kind> kinds) {}
+
+    /** @param keys at least one, unless it is the last page */
+    record KeyPage(List<Listed> keys, boolean isLast) {
+
+        List<Bytes> matching(Predicate<Listed> filter) {
+            return keys.stream()
+                    .filter(each -> !each.kinds().isEmpty())
+                    .filter(filter)
+                    .map(Listed::key)
+                    .toList();
+        }
+
+        List<Bytes> names() {
+            return matching(_ -> true);
+        }
+    }
+
+    static KeyListing all(Session session, int database) {
+        return new KeyListing(session, database, Bytes.EMPTY);
+    }
+
+    /** The keys that begin as all do that match a pattern. */
+    static KeyListing around(Session session, Bytes pattern) {
+        CommandException.unless(pattern.length() <= MAX_PATTERN_BYTES, "ERR a pattern of keys has at most 1024 bytes");
+        byte[] glob = pattern.array();
+        ByteBuffer literal = ByteBuffer.allocate(glob.length);
+        for (int at = 0; at < glob.length && "*?[".indexOf(glob[at]) < 0; at++) {
+            literal.put(glob[glob[at] == '\\' && at + 1 < glob.length ? ++at : at]);
+        }
+        return new KeyListing(
+                session, session.database(), Bytes.wrap(Arrays.copyOf(literal.array(), literal.position())));
+    }
+
+    /** Hands out all pages, one after the other. */
+    CompletionStage<Void> forEach(Function<KeyPage, CompletionStage<?>> reader) {
+        Clock clock = session.databases().clock();
+        long startNanos = clock.monotonicNanos();
+        Bytes[] after = {Bytes.EMPTY};
+        return Requester.repeat(() -> page(after[0], MAX_PAGE_KEYS).thenCompose(page -> {
+            CommandException.unless(
+                    clock.monotonicNanos() - startNanos < MAX_NANOS,
+                    "ERR there are too many keys for one command: use SCAN");
+            after[0] = page.isLast() ? Bytes.EMPTY : page.keys().getLast().key();
+            return reader.apply(page).thenApply(_ -> !page.isLast());
+        }));
+    }
+
+    /**
+     * About so many keys. Database 1 gives whole groups, and goes on after the group of the key.
+     *
+     * @param after the last key of an earlier page; empty for the first
+     */
+    CompletionStage<KeyPage> page(Bytes after, int count) {
+        Reading reading = new Reading(this, after, count);
+        return Requester.repeat(() -> {
+                    CommandException.unless(!session.isClosed(), "ERR the client has gone");
+                    return (database == 0 ? reading.ordinary() : reading.strict())
+                            .thenApply(_ -> reading.keys.isEmpty() && !reading.token.isEmpty());
+                })
+                .thenApply(_ -> new KeyPage(reading.keys, reading.token.isEmpty()));
+    }
+
+    /** A page of the client API can be empty although more follow. */
+    private static final class Reading {
+        private final Session session;
+        private final Bytes prefix;
+        private final Bytes after;
+        private final int count;
+        private final List<Listed> keys = new ArrayList<>();
+        private String token = "";
+
+        Reading(KeyListing listing, Bytes after, int count) {
+            this.session = listing.session();
+            this.prefix = listing.prefix();
+            this.after = after;
+            this.count = count;
+        }
+
+        CompletionStage<Void> ordinary() {
+            Operation.Scan scan = new Operation.Scan(
+                    prefix,
+                    Optional.of(token).filter(text -> !text.isEmpty()).map(PageToken::new),
+                    token.isEmpty() ? count : MAX_PAGE_KEYS,
+                    session.databases().settings().level(),
+                    new Portion(Portion.USUAL_BYTES, Set.of()),
+                    false,
+                    session.databases().deadlineNanos(),
+                    new ScanRange(after.isEmpty() ? after : Range.above(after), Bytes.EMPTY, false));
+            return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
+                page.entries().forEach(entry -> keys.add(new Listed(entry.key().bytes(), kindsOf(entry))));
+                token = page.next().map(PageToken::text).orElse("");
+            });
+        }
+
+        CompletionStage<Void> strict() {
+            StrictOperation.ScanGroups scan = new StrictOperation.ScanGroups(
+                    prefix,
+                    token,
+                    KeySpace.groupOf(after),
+                    token.isEmpty() ? count : MAX_PAGE_KEYS,
+                    session.databases().deadlineNanos());
+            return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
+                page.entries().forEach((key, entry) -> keys.add(new Listed(key, kindsOf(key, entry))));
+                token = page.next().orElse("");
+            });
+        }
+    }
+
+    private static Set<Kind> kindsOf(Bytes key, Group.Entry entry) {
+        Kind kind = MemoryValue.decode(entry.value(), 0, Bytes.EMPTY).kind();
+        return kind != null && KeyNames.isValid(key) ? Set.of(kind) : Set.of();
+    }
+
+    private static Set<Kind> kindsOf(ScanPage.Entry entry) {
+        Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+        if (!KeyNames.isValid(entry.key().bytes())) {
+            return kinds;
+        } else if (!entry.values().isEmpty() || !entry.leftOut().isEmpty()) {
+            kinds.add(Kind.STRING);
+        }
+        for (DataType type : entry.types()) {
+            kinds.addAll(
+                    switch (type) {
+                        case REGISTER, COUNTER -> Set.of(Kind.STRING);
+                        case ADD_WINS_SET -> Set.of(Kind.SET);
+                        case MAP -> Set.of(Kind.HASH);
+                        case SORTED_SET -> Set.of(Kind.SORTED_SET);
+                        case LIST -> Set.of(Kind.LIST);
+                        case LAST_WRITE, REMOVE_WINS_SET, ENABLE_WINS_FLAG, DISABLE_WINS_FLAG -> Set.<Kind>of();
+                    });
+        }
+        return kinds;
+    }
+}

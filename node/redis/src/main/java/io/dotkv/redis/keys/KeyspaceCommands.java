@@ -1,0 +1,137 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Glob;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.ReplyItems;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The commands on all keys of a database. Each lists them, so it takes time by their number and is not atomic. */
+final class KeyspaceCommands {
+
+    private KeyspaceCommands() {}
+
+    static void addTo(CommandTable table) {
+        table.add(reading("keys", 2, KeyspaceCommands::keys));
+        table.add(reading("dbsize", 1, (session, _) -> size(session)));
+        table.add(reading("randomkey", 1, (session, _) -> randomKey(session)));
+        table.add(flushing("flushdb", session -> List.of(session.database())));
+        table.add(flushing("flushall", _ -> List.of(0, 1)));
+    }
+
+    static CommandSpec reading(String name, int arity, Handler.Local handler) {
+        Handler.OnKeys nested = (session, request, keyspace) -> {
+            requireDirect(keyspace);
+            return handler.run(session, request);
+        };
+        return new CommandSpec(
+                name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(handler, nested));
+    }
+
+    /** All keys are more than the one group of a strict transaction. */
+    private static void requireDirect(Keyspace keyspace) {
+        Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
+    }
+
+    private static CompletionStage<Reply> keys(Session session, Request request) {
+        Bytes pattern = request.words().get(1);
+        ReplyItems found = new ReplyItems();
+        return KeyListing.around(session, pattern)
+                .forEach(page -> {
+                    page.matching(each -> Glob.matches(pattern, each.key())).forEach(found::add);
+                    return CompletableFuture.completedFuture(null);
+                })
+                .thenApply(_ -> found.array());
+    }
+
+    private static CompletionStage<Reply> size(Session session) {
+        AtomicLong keys = new AtomicLong();
+        return KeyListing.all(session, session.database())
+                .forEach(page -> CompletableFuture.completedFuture(
+                        keys.addAndGet(page.names().size())))
+                .thenApply(_ -> Reply.of(keys.get()));
+    }
+
+    /** Among more keys than a page has, it also looks at a random place near one of the first. Not uniform then. */
+    private static CompletionStage<Reply> randomKey(Session session) {
+        RandomSource random = session.caller().random();
+        KeyListing all = KeyListing.all(session, session.database());
+        return all.page(Bytes.EMPTY, KeyListing.MAX_PAGE_KEYS).thenCompose(first -> {
+            Bytes near = pick(first.names(), random);
+            if (near == null || first.isLast()) {
+                return CompletableFuture.completedFuture(Reply.of(near));
+            }
+            byte[] place = Arrays.copyOf(near.array(), 1 + random.nextInt(near.length()));
+            place[place.length - 1] += (byte) random.nextInt(32);
+            return all.page(Bytes.wrap(place), KeyListing.MAX_PAGE_KEYS)
+                    .thenApply(page -> Reply.of(Objects.requireNonNullElse(pick(page.names(), random), near)));
+        });
+    }
+
+    private static @Nullable Bytes pick(List<Bytes> keys, RandomSource random) {
+        return keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
+    }
+
+    /** Inside a program it deletes through that one's keyspace, which may hold the latches of some keys. */
+    private static CommandSpec flushing(String name, Function<Session, List<Integer>> databases) {
+        Handler.Local alone = (session, request) -> flush(session, request, databases.apply(session), null);
+        Handler.OnKeys nested = (session, request, keyspace) -> {
+            requireDirect(keyspace);
+            return flush(session, request, databases.apply(session), keyspace);
+        };
+        return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
+    }
+
+    private static CompletionStage<Reply> flush(
+            Session session, Request request, List<Integer> databases, @Nullable Keyspace outer) {
+        List<String> options = request.after(0).stream().map(Argument::option).toList();
+        if (options.size() > 1 || !List.of("sync", "async").containsAll(options)) {
+            throw CommandException.syntax();
+        }
+        AtomicBoolean isBegun = new AtomicBoolean();
+        CompletionStage<Void> flushed = session.caller().require(Access.Role.READ_WRITE, List.of(Bytes.EMPTY));
+        for (int database : databases) {
+            flushed = flushed.thenCompose(_ -> KeyListing.all(session, database).forEach(page -> {
+                isBegun.set(true);
+                KeyProgram delete = keyspace -> {
+                    keyspace.stepsOf(request.name());
+                    return EachKeyCommands.sum(Verbs.named("del"), page.names(), keyspace)
+                            .thenApply(Reply::of);
+                };
+                return outer != null && outer.database() == database
+                        ? delete.run(outer)
+                        : session.databases()
+                                .get(database)
+                                .run(session.caller(), new Scope(page.names(), true, true), delete)
+                                .thenApply(Errors::orThrow);
+            }));
+        }
+        return flushed.handle((_, thrown) ->
+                thrown == null ? Reply.OK : isBegun.get() ? Errors.partly(Errors.of(thrown)) : Errors.of(thrown));
+    }
+}

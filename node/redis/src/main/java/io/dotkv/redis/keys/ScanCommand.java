@@ -1,0 +1,162 @@
+package io.dotkv.redis.keys;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Glob;
+import io.dotkv.commands.KeyVerbs;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.keys.KeyListing.KeyPage;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Session;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * {@code SCAN}. A cursor is a hash of the last key that was listed, with 53 bits so that it survives as a double. The
+ * node remembers the keys of recent cursors.
+ *
+ * <p>For a cursor that it does not know, it searches the keys for one with that hash: from where it has last stopped
+ * with this prefix, and then from the start. A call searches a bounded part, and returns the same cursor without keys
+ * if it has to go on. If the key has been deleted the scan begins again. So keys can come twice, but none is missed.
+ */
+final class ScanCommand {
+
+    private static final long BOOKMARK_BYTES = 4 << 20;
+    private static final int SEARCHED_PAGES = 20;
+
+    /** Under this cursor is the last stop of any scan with a prefix. */
+    private static final long LAST_STOP = 0;
+
+    private record Cursor(int database, Bytes prefix, long number) {}
+
+    private enum State {
+        FOUND,
+        SEARCHING_REST,
+        SEARCHING_ALL
+    }
+
+    private record Bookmark(State state, Bytes after) {}
+
+    private record Asked(KeyListing listing, long cursor, int count, Predicate<KeyListing.Listed> filter) {}
+
+    private final Cache<Cursor, Bookmark> bookmarks = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(BOOKMARK_BYTES)
+            .weigher((Cursor cursor, Bookmark bookmark) ->
+                    256 + cursor.prefix().length() + bookmark.after().length())
+            .build();
+
+    void addTo(CommandTable table) {
+        table.add(KeyspaceCommands.reading("scan", -2, (session, request) -> {
+            Asked asked = read(session, request);
+            return asked.cursor() == 0 ? list(asked, Bytes.EMPTY) : resume(asked);
+        }));
+    }
+
+    private static Asked read(Session session, Request request) {
+        long cursor = Argument.cursor(request.words().get(1));
+        Bytes pattern = Bytes.utf8("*");
+        long count = 10;
+        Set<Kind> kinds = EnumSet.allOf(Kind.class);
+        for (Iterator<Bytes> rest = request.after(1).iterator(); rest.hasNext(); ) {
+            switch (Argument.option(rest.next())) {
+                case "match" -> pattern = Argument.next(rest);
+                case "count" -> count = Argument.integer(Argument.next(rest));
+                case "type" -> kinds = kindsNamed(Argument.next(rest));
+                default -> throw CommandException.syntax();
+            }
+            if (count < 1) {
+                throw CommandException.syntax();
+            }
+        }
+        return new Asked(
+                KeyListing.around(session, pattern),
+                cursor,
+                (int) Math.min(count, KeyListing.MAX_PAGE_KEYS),
+                filter(pattern, kinds));
+    }
+
+    private static Predicate<KeyListing.Listed> filter(Bytes pattern, Set<Kind> kinds) {
+        return each -> !Collections.disjoint(kinds, each.kinds()) && Glob.matches(pattern, each.key());
+    }
+
+    private static Set<Kind> kindsNamed(Bytes word) {
+        String name = Argument.option(word);
+        Set<Kind> kinds = EnumSet.allOf(Kind.class);
+        kinds.removeIf(kind -> !KeyVerbs.typeName(kind).equals(name));
+        CommandException.unless(
+                !kinds.isEmpty() || name.equals("stream"), "ERR unknown type name '" + Argument.shown(word) + "'");
+        return kinds;
+    }
+
+    private CompletionStage<Reply> resume(Asked asked) {
+        Bookmark known = bookmarks.getIfPresent(cursor(asked, asked.cursor()));
+        Bookmark stop = bookmarks.getIfPresent(cursor(asked, LAST_STOP));
+        return resume(
+                asked,
+                known != null ? known : stop != null ? stop : new Bookmark(State.SEARCHING_ALL, Bytes.EMPTY),
+                SEARCHED_PAGES);
+    }
+
+    private CompletionStage<Reply> resume(Asked asked, Bookmark at, int pagesLeft) {
+        if (at.state() == State.FOUND) {
+            return list(asked, at.after());
+        } else if (pagesLeft == 0) {
+            bookmarks.put(cursor(asked, asked.cursor()), at);
+            return CompletableFuture.completedFuture(reply(asked.cursor(), List.of()));
+        }
+        return asked.listing()
+                .page(at.after(), KeyListing.MAX_PAGE_KEYS)
+                .thenCompose(page -> resume(asked, searched(asked, at, page), pagesLeft - 1));
+    }
+
+    private static Bookmark searched(Asked asked, Bookmark at, KeyPage page) {
+        for (KeyListing.Listed each : page.keys()) {
+            if (numberOf(each.key()) == asked.cursor()) {
+                return new Bookmark(State.FOUND, each.key());
+            }
+        }
+        return page.isLast()
+                ? new Bookmark(at.state() == State.SEARCHING_REST ? State.SEARCHING_ALL : State.FOUND, Bytes.EMPTY)
+                : new Bookmark(at.state(), page.keys().getLast().key());
+    }
+
+    private CompletionStage<Reply> list(Asked asked, Bytes after) {
+        return asked.listing().page(after, asked.count()).thenApply(page -> {
+            long next = 0;
+            if (!page.isLast()) {
+                Bytes last = page.keys().getLast().key();
+                next = numberOf(last);
+                bookmarks.put(cursor(asked, next), new Bookmark(State.FOUND, last));
+                bookmarks.put(cursor(asked, LAST_STOP), new Bookmark(State.SEARCHING_REST, last));
+            }
+            return reply(next, page.matching(asked.filter()));
+        });
+    }
+
+    private static Cursor cursor(Asked asked, long number) {
+        return new Cursor(asked.listing().database(), asked.listing().prefix(), number);
+    }
+
+    private static long numberOf(Bytes key) {
+        return Math.max(1, Element.hashOf(key) >>> 10);
+    }
+
+    private static Reply reply(long cursor, List<Bytes> keys) {
+        return Reply.array(List.of(
+                Reply.of(Argument.of(cursor)),
+                Reply.array(keys.stream().map(Reply::of).toList())));
+    }
+}

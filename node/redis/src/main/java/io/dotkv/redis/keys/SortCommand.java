@@ -1,0 +1,210 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Doubles;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.ReplyItems;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.KeyPositions;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code SORT} and {@code SORT_RO}, of as many elements as a reply may have. Text is ordered by its bytes. */
+final class SortCommand {
+
+    private static final Bytes SELF = Bytes.utf8("#");
+
+    private final Keyspace keyspace;
+    private final List<Bytes> gets = new ArrayList<>();
+    private Bytes by = SELF;
+    private boolean sorts = true;
+    private boolean isDescending;
+    private boolean isAlphabetic;
+    private long offset;
+    private long count = -1;
+    private @Nullable Key store;
+
+    private record Weighed(
+            Bytes element, double score, @Nullable Bytes text) {}
+
+    private SortCommand(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
+
+    static void addTo(CommandTable table) {
+        table.add(CommandSpec.program(
+                "sort",
+                -2,
+                KeyPositions.FIRST,
+                (_, request, keyspace) -> new SortCommand(keyspace).run(request, true),
+                Flag.WRITE));
+        table.add(CommandSpec.program(
+                "sort_ro",
+                -2,
+                KeyPositions.FIRST,
+                (_, request, keyspace) -> new SortCommand(keyspace).run(request, false),
+                Flag.READONLY));
+    }
+
+    private void readOptions(Iterator<Bytes> rest, boolean mayStore) {
+        while (rest.hasNext()) {
+            switch (Argument.option(rest.next())) {
+                case "asc" -> isDescending = false;
+                case "desc" -> isDescending = true;
+                case "alpha" -> isAlphabetic = true;
+                case "get" -> gets.add(Argument.next(rest));
+                case "by" -> {
+                    by = Argument.next(rest);
+                    sorts &= textOf(by).contains("*");
+                }
+                case "limit" -> {
+                    List<Bytes> both = List.of(Argument.next(rest), Argument.next(rest));
+                    offset = Math.max(0, Argument.integer(both.getFirst()));
+                    count = Argument.integer(both.getLast());
+                }
+                case String option
+                when option.equals("store") && mayStore -> store = KeyNames.checked(Argument.next(rest));
+                default -> throw CommandException.syntax();
+            }
+        }
+    }
+
+    private CompletionStage<Reply> run(Request request, boolean mayStore) {
+        readOptions(request.after(1).iterator(), mayStore);
+        return Described.all(KeyPositions.FIRST.in(request), keyspace)
+                .thenCompose(one -> elementsOf(one.getFirst()))
+                .thenCompose(this::sorted)
+                .thenCompose(all -> lookUp(
+                        all.stream()
+                                .skip(offset)
+                                .limit(count < 0 ? Long.MAX_VALUE : count)
+                                .toList(),
+                        gets.isEmpty() ? List.of(SELF) : gets))
+                .thenCompose(found -> store == null
+                        ? CompletableFuture.completedFuture(Reply.array(found))
+                        : new Destination(keyspace, store, Kind.LIST, 0)
+                                .finish(found.stream()
+                                        .map(one -> Element.field(
+                                                Bytes.EMPTY,
+                                                one instanceof Reply.Bulk(Bytes value) ? value : Bytes.EMPTY))
+                                        .toList()));
+    }
+
+    /** A set has no order of its own, so it gets that of its members. */
+    private CompletionStage<List<Bytes>> elementsOf(Described key) {
+        key.requireOneOf(Kind.LIST, Kind.SET, Kind.SORTED_SET);
+        Allowance allowance = Allowance.ofReply();
+        List<Bytes> all = new ArrayList<>();
+        return key.read(keyspace, page -> {
+                    for (Element element : page) {
+                        all.add(key.kind() == Kind.LIST ? element.value() : element.name());
+                        allowance.take(all.getLast().length());
+                    }
+                    return CompletableFuture.completedFuture(true);
+                })
+                .thenApply(_ -> key.kind() == Kind.SET ? all.stream().sorted().toList() : all);
+    }
+
+    private CompletionStage<List<Bytes>> sorted(List<Bytes> elements) {
+        if (!sorts) {
+            return CompletableFuture.completedFuture(isDescending ? elements.reversed() : elements);
+        }
+        Comparator<Weighed> order = isAlphabetic
+                ? Comparator.comparing(Weighed::text, Comparator.nullsFirst(Comparator.<Bytes>naturalOrder()))
+                : Comparator.comparingDouble(Weighed::score).thenComparing(Weighed::element);
+        return lookUp(elements, List.of(by))
+                .thenApply(weights -> IntStream.range(0, elements.size())
+                        .mapToObj(at -> weigh(
+                                elements.get(at), weights.get(at) instanceof Reply.Bulk(Bytes text) ? text : null))
+                        .sorted(isDescending ? order.reversed() : order)
+                        .map(Weighed::element)
+                        .toList());
+    }
+
+    private Weighed weigh(Bytes element, @Nullable Bytes text) {
+        boolean isNumber = !isAlphabetic && text != null && !text.isEmpty();
+        return new Weighed(
+                element,
+                isNumber
+                        ? 0.0
+                                + Doubles.parse(
+                                        Objects.requireNonNull(text),
+                                        "ERR One or more scores can't be converted into double")
+                        : 0,
+                text);
+    }
+
+    /** The value of each pattern for each element: a bulk string or nil. */
+    private CompletionStage<List<Reply>> lookUp(List<Bytes> elements, List<Bytes> patterns) {
+        Allowance asked = Allowance.ofReply();
+        asked.expect((long) elements.size() * patterns.size());
+        List<Optional<Command>> lookups = new ArrayList<>();
+        for (Bytes element : elements) {
+            for (Bytes pattern : patterns) {
+                asked.take((long) element.length() + pattern.length());
+                lookups.add(commandOf(textOf(pattern), element));
+            }
+        }
+        return keyspace.run(lookups.stream().flatMap(Optional::stream).toList()).thenApply(replies -> {
+            Iterator<Reply> read = replies.iterator();
+            ReplyItems found = new ReplyItems();
+            for (int at = 0; at < lookups.size(); at++) {
+                Reply value = lookups.get(at).isPresent()
+                        ? read.next()
+                        : Reply.of(
+                                patterns.get(at % patterns.size()).equals(SELF)
+                                        ? elements.get(at / patterns.size())
+                                        : null);
+                found.add(Errors.hasCode(value, CommandException.WRONG_TYPE) ? Reply.NIL : Errors.orThrow(value));
+            }
+            return ReplyParts.items(found.array());
+        });
+    }
+
+    /** The element takes the place of the first star. After {@code ->} follows the field of a hash. */
+    private static Optional<Command> commandOf(String pattern, Bytes element) {
+        int star = pattern.indexOf('*');
+        if (star < 0) {
+            return Optional.empty();
+        }
+        int arrow = pattern.indexOf("->", star);
+        int end = arrow >= 0 && arrow + 2 < pattern.length() ? arrow : pattern.length();
+        return Optional.of(bytesOf(pattern.substring(0, star))
+                        .concat(element)
+                        .concat(bytesOf(pattern.substring(star + 1, end))))
+                .filter(KeyNames::isValid)
+                .map(name -> end == arrow
+                        ? Command.of("hget", new Key(name), bytesOf(pattern.substring(end + 2)))
+                        : Command.of("get", new Key(name)));
+    }
+
+    private static String textOf(Bytes bytes) {
+        return new String(bytes.array(), StandardCharsets.ISO_8859_1);
+    }
+
+    private static Bytes bytesOf(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+}
