@@ -47,6 +47,16 @@ class GroupTest {
     }
 
     @Test
+    void aPutCanKeepTheTimeThatIsLeft() throws Exception {
+        apply(Transaction.of(new Transaction.Put(A, A, 1_000)), "1");
+        group = group.after(400, 400);
+        apply(Transaction.of(new Transaction.Put(A, B, Transaction.Put.KEEP_TTL)), "2");
+        apply(Transaction.of(new Transaction.Put(B, B, Transaction.Put.KEEP_TTL)), "3");
+        assertThat(group.entry(A)).contains(new Group.Entry(B, 2, 600));
+        assertThat(group.entry(B)).contains(new Group.Entry(B, 3, 0));
+    }
+
+    @Test
     void numbersDoNotOverflowAndGroupsAreBounded() throws Exception {
         apply(ADD, "1");
         assertThat(apply(
