@@ -70,6 +70,7 @@ class SeveralKeysTest {
             Stream.of(pusher, mover, last).forEach(client -> client.call("SELECT", database));
             try (RespClient gone = RedisNodes.shared().client(0)) {
                 gone.call("SELECT", database);
+                int others = blocked(pusher);
                 block(gone, pusher, "BLPOP", "{line}in", 0);
                 block(mover, pusher, "BLMOVE", "{line}in", "{line}out", "LEFT", "LEFT", 0);
                 block(last, pusher, "BLPOP", "{line}in", 0);
@@ -79,7 +80,7 @@ class SeveralKeysTest {
                                 "ADDR",
                                 "127.0.0.1:" + gone.socket().getLocalPort()))
                         .isEqualTo(1L);
-                Until.isTrue(Duration.ofMinutes(1), "it has gone", () -> blocked(pusher) == 2);
+                Until.isTrue(Duration.ofMinutes(1), "it has gone", () -> blocked(pusher) <= others + 2);
             }
             assertThat(pusher.call("RPUSH", "{line}in", "a", "b", "c")).isEqualTo(3L);
             assertThat(pusher.text("LRANGE", "{line}in", 0, -1)).isEqualTo("[c]");
