@@ -83,7 +83,7 @@ final class ScriptRun {
             sandbox.resume(values.getAsInt());
             next = answer(sandbox);
         } catch (CommandException e) {
-            Reply ended = failed(String.valueOf(e.getMessage()), "");
+            Reply ended = e.reply();
             next = () -> end(sandbox).complete(ended);
         } catch (RuntimeException e) {
             next = () -> end(sandbox).completeExceptionally(e);
@@ -109,7 +109,8 @@ final class ScriptRun {
                 }
                 case "raised" -> {
                     long line = (long) stack.number(3);
-                    Reply reply = failed(stack.line(2), line > 0 ? ", on @user_script:" + line + "." : "");
+                    Reply reply = new Reply.Failed(
+                            stack.line(2) + (line > 0 ? " script: on @user_script:" + line + "." : ""));
                     return () -> end(sandbox).complete(reply);
                 }
                 case "invalid" -> {
@@ -166,10 +167,6 @@ final class ScriptRun {
                             });
                         },
                         executor);
-    }
-
-    private Reply failed(String text, String where) {
-        return new Reply.Failed(text + " script: " + script.sha() + where);
     }
 
     /** Frees all, and gives the result to be completed. */

@@ -182,6 +182,9 @@ end
 -- Replicas always get the effects of a script.
 function server.replicate_commands() return true end
 
+-- A name of Lua 5.1 that LuaJIT has dropped.
+rawset(math, "mod", math.fmod)
+
 local globals = with({
   _G = environment,
   redis = server,
@@ -196,6 +199,7 @@ local globals = with({
     find = lazy("patterns", "find"),
     match = lazy("patterns", "match"),
     gmatch = lazy("patterns", "gmatch"),
+    gfind = lazy("patterns", "gmatch"),
     gsub = lazy("patterns", "gsub"),
   }, string, "byte char len lower rep reverse sub upper"),
   table = with({ insert = insert, sort = lazy("tables", "sort") }, table, "concat foreach foreachi getn maxn remove"),
