@@ -34,7 +34,7 @@ public final class DataCommands {
         CopyCommands.addTo(table);
         AlgebraRequest.addTo(table);
         KeyspaceCommands.addTo(table);
-        new ScanCommand().addTo(table);
+        new CursorScan().addTo(table);
         SortCommand.addTo(table);
         CommonSubsequence.addTo(table);
     }

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * with this prefix, and then from the start. A call searches a bounded part, and returns the same cursor without keys
  * if it has to go on. If the key has been deleted the scan begins again. So keys can come twice, but none is missed.
  */
-final class ScanCommand {
+final class CursorScan {
 
     private static final long BOOKMARK_BYTES = 4 << 20;
     private static final int SEARCHED_PAGES = 20;
