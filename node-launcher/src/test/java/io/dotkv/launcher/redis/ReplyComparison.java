@@ -26,9 +26,12 @@ final class ReplyComparison {
 
     private final RespClient valkey;
     private final Function<List<String>, Reply> subject;
+    private final boolean hasExactTimes;
     private final List<String> differences = new ArrayList<>();
 
-    ReplyComparison(RespClient valkey, Function<List<String>, Reply> subject) {
+    /** @param hasExactTimes whether the subject keeps a fixed time of expiry to the millisecond */
+    ReplyComparison(RespClient valkey, boolean hasExactTimes, Function<List<String>, Reply> subject) {
+        this.hasExactTimes = hasExactTimes;
         this.valkey = valkey;
         this.subject = subject;
     }
@@ -97,13 +100,13 @@ final class ReplyComparison {
     }
 
     /** A time that was counted from now may differ by how long the test takes. */
-    private static Reply sameTime(Reply expected, Reply actual, long perSecond) {
+    private Reply sameTime(Reply expected, Reply actual, long perSecond) {
         if (expected instanceof Reply.Int(long wanted)
                 && actual instanceof Reply.Int(long got)
                 && wanted > 0
                 && got > 0) {
             boolean isFixed = wanted / perSecond >= YEAR_2100_SECONDS && wanted / perSecond < 2 * YEAR_2100_SECONDS;
-            return !isFixed && Math.abs(wanted - got) < HOUR_SECONDS * perSecond ? actual : expected;
+            return !(isFixed && hasExactTimes) && Math.abs(wanted - got) < HOUR_SECONDS * perSecond ? actual : expected;
         }
         return expected;
     }

@@ -14,6 +14,7 @@ import io.dotkv.commands.testkit.RandomCommands;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.kernel.testkit.Soak;
 import java.io.IOException;
@@ -21,8 +22,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Seeded random commands get the same replies from DotKV as from a real Valkey. */
 class ValkeyComparisonTest {
@@ -35,8 +39,38 @@ class ValkeyComparisonTest {
             Seeds.run(1, random -> {
                 Map<String, MemoryValue> keys = new HashMap<>();
                 RandomCommands commands = new RandomCommands(random.fork(), "k:", CommandForms.ONE_KEY);
-                assertThat(new ReplyComparison(valkey, words -> inMemory(keys, words, random))
+                assertThat(new ReplyComparison(valkey, true, words -> inMemory(keys, words, random))
                                 .differences(commands, Soak.size(1_500, 60_000)))
+                        .isEmpty();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "0, 3", "1, 2", "1, 3"})
+    void threeNodesInTurnReplyAsValkeyDoes(int database, int protocol, @TempDir Path directory) throws IOException {
+        List<String> forms = Stream.concat(CommandForms.ONE_KEY.stream(), CommandForms.SEVERAL_KEYS.stream())
+                // The expiry of a strict key moves by the time that its write takes, so equal times do not stay equal.
+                .map(form -> database == 1 && form.contains("expireat") ? form.replace("|gt|lt", "") : form)
+                .toList();
+        try (ValkeyServer server = ValkeyServer.start(directory);
+                RespClient valkey = server.client();
+                RespClient first = RedisNodes.shared().client(0);
+                RespClient second = RedisNodes.shared().client(1);
+                RespClient third = RedisNodes.shared().client(2)) {
+            for (RespClient client : List.of(valkey, first, second, third)) {
+                client.call("HELLO", protocol);
+                assertThat(client.text("SELECT", database)).isEqualTo("OK");
+            }
+            List<RespClient> nodes = List.of(first, second, third);
+            Seeds.run(1, random -> {
+                RandomSource own = new SeededRandom(random.nextLong() + 10L * database + protocol);
+                RandomCommands commands = new RandomCommands(own, "{compared" + database + protocol + "}", forms);
+                assertThat(new ReplyComparison(
+                                        valkey,
+                                        database == 0,
+                                        words -> ReplyComparison.ask(nodes.get(random.nextInt(3)), words))
+                                .differences(commands, Soak.size(200, 5_000)))
                         .isEmpty();
             });
         }
