@@ -35,6 +35,11 @@ interface MemberBounds {
             if (first == null || last == null || is(min, '+') || is(max, '-')) {
                 return null;
             }
+            // Bounds beyond both ends hold nothing, even if the scores differ.
+            if ((!is(min, '-') && afterMark(min).compareTo(last.name()) > 0)
+                    || (!is(max, '+') && afterMark(max).compareTo(first.name()) < 0)) {
+                return null;
+            }
             return between(
                     is(min, '-') ? Bytes.EMPTY : orderOf(first, min, isOpen(min)),
                     is(max, '+') ? null : orderOf(last, max, !isOpen(max)));
