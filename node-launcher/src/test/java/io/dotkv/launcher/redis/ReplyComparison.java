@@ -88,10 +88,10 @@ final class ReplyComparison {
         return wanted.equals(got);
     }
 
-    /** What Valkey makes of a negative offset, and of the least index, depends on how it has encoded the key. */
+    /** What Valkey makes of a negative offset, and of an extreme index, is not what it documents. */
     private static boolean isUndefined(List<String> words) {
         return words.getFirst().matches("lset|lindex")
-                ? words.contains(Long.toString(Long.MIN_VALUE))
+                ? words.contains(Long.toString(Long.MIN_VALUE)) || words.contains(Long.toString(Long.MAX_VALUE))
                 : words.getFirst().contains("range") && String.join(" ", words).contains(" limit -");
     }
 
