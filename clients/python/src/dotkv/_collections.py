@@ -126,7 +126,7 @@ class AsyncStoredSortedSet(_Handle[V]):
         return found[0].score if found else None
 
     async def rank(self, member: V, *, reverse: bool = False) -> int | None:
-        """The number of members before it, at the cost of a step for each."""
+        """The number of members before it."""
         return await self._elements.rank(self._values.encode(member), reverse)
 
     async def pop(self, count: int = 1, *, highest: bool = False, request_id: str = "") -> list[tuple[V, float]]:
@@ -145,7 +145,7 @@ class AsyncStoredSortedSet(_Handle[V]):
         limit: int | None = None,
         page_size: int = 0,
     ) -> AsyncIterator[tuple[V, float]]:
-        """The members with their scores. `min` and `max` are inclusive. `offset` costs a step for each member."""
+        """The members with their scores. `min` and `max` are inclusive."""
         if None not in (min, above) or None not in (max, below):
             raise ValueError("pass at most one of min and above, and one of max and below")
         bounds = {"min_score": min, "above_score": above, "max_score": max, "below_score": below}
@@ -173,7 +173,7 @@ class AsyncStoredList(_Handle[V]):
     def scan(
         self, *, reverse: bool = False, offset: int = 0, limit: int | None = None, page_size: int = 0
     ) -> AsyncIterator[V]:
-        """The values from the front. `offset` costs a step for each value."""
+        """The values from the front."""
         return self._elements.scan(self._decode, limit, reverse=reverse, offset=offset, page_size=page_size)
 
     def _decode(self, element: pb.Element) -> V:

@@ -83,8 +83,7 @@ public final class CommandRunner {
     public Execution run(Command command, Attempt attempt) {
         ports.indexes().trim();
         Key key = command.key();
-        String requestId = attempt.mode.isNamed() && command.verb().writes() ? attempt.id.toString() : "";
-        requireUnknown(requestId, key, attempt);
+        requireUnknown(requestIdOf(command, attempt), key, attempt);
         Edit edit = new Edit();
         StoredKey state = open(key, attempt);
         try {
@@ -94,7 +93,7 @@ public final class CommandRunner {
             }
             return reply instanceof Reply.Failed || edit.isEmpty()
                     ? Execution.unchanged(reply)
-                    : new Change(key, state, edit, attempt, requestId).stage(reply);
+                    : new Change(command, state, edit, attempt).stage(reply);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());
         } catch (LargeCollection.StaleIndexException e) {
@@ -102,6 +101,10 @@ public final class CommandRunner {
             ports.indexes().touched(e.index);
             throw beingCounted();
         }
+    }
+
+    private static String requestIdOf(Command command, Attempt attempt) {
+        return attempt.mode.isNamed() && command.verb().writes() ? attempt.id.toString() : "";
     }
 
     private StoredKey open(Key key, Attempt attempt) {
@@ -157,12 +160,12 @@ public final class CommandRunner {
         private final Attempt attempt;
         private String requestId;
 
-        Change(Key key, StoredKey state, Edit edit, Attempt attempt, String requestId) {
-            this.key = key;
+        Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
+            this.key = command.key();
             this.state = state;
             this.edit = edit;
             this.attempt = attempt;
-            this.requestId = requestId;
+            this.requestId = requestIdOf(command, attempt);
         }
 
         Execution stage(Reply reply) {

@@ -12,6 +12,7 @@ import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,7 @@ final class EditPlanner {
                 }
             }
         }
-        if (leaving.stream().anyMatch(inline::contains)) {
+        if (!Collections.disjoint(leaving, inline)) {
             write.inline()
                     .remove(leaf -> ElementLeaves.kindOf(leaf) == kind && leaving.contains(ElementLeaves.nameOf(leaf)));
         }

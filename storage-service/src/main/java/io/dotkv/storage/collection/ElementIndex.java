@@ -210,6 +210,16 @@ final class ElementIndex {
         return order.walk(engine, range, isReverse);
     }
 
+    /** How many elements of rows are below an order; all for null. */
+    long rankOf(@Nullable Bytes bound) {
+        return bound == null ? header.size : order.rankOf(engine, bound);
+    }
+
+    @Nullable
+    Bytes orderAt(long rank) {
+        return order.orderAt(engine, rank);
+    }
+
     void addTo(Engine.Batch batch) {
         order.addTo(batch);
         if (isVacant()) {

@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The indexes of the large collections of one replica. It sees every change of a row, from whatever source. */
@@ -161,10 +162,16 @@ public final class ElementIndexes implements Staging.Listener {
 
     /** Forgets indexes that have no changes. Nobody may hold one. */
     void trim() {
-        if (open.size() > CACHED + changed.size()) {
+        trim(CACHED, index -> !index.order().hasRanks());
+        trim(2 * CACHED, _ -> true);
+    }
+
+    private void trim(int kept, Predicate<ElementIndex> mayGo) {
+        if (open.size() > kept + changed.size()) {
             Iterator<ElementIndex> oldestFirst = open.sequencedValues().iterator();
-            while (open.size() > CACHED + changed.size()) {
-                if (!changed.contains(oldestFirst.next())) {
+            while (open.size() > kept + changed.size() && oldestFirst.hasNext()) {
+                ElementIndex index = oldestFirst.next();
+                if (!changed.contains(index) && mayGo.test(index)) {
                     oldestFirst.remove();
                 }
             }

@@ -3,6 +3,7 @@ package io.dotkv.storage.collection;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Range;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
 import java.util.Arrays;
@@ -14,9 +15,13 @@ final class OrderIndex {
     private static final int BOUND_BYTES = 64;
     private static final int MAX_ORDER_BYTES = Element.MAX_RANK_BYTES + Element.MAX_SORTED_NAME_BYTES;
 
+    /** A command walks so far for a rank. Then it is refused for a moment, so that the shard can do other work. */
+    private static final int MAX_STEPS = 250_000;
+
     private final Bytes prefix;
     private final IndexHeader header;
     private final Overlay entries = new Overlay();
+    private final RankSamples samples = new RankSamples();
 
     OrderIndex(byte[] prefix, IndexHeader header) {
         this.prefix = Bytes.wrap(prefix);
@@ -25,6 +30,7 @@ final class OrderIndex {
 
     void add(Bytes order, Bytes digest) {
         entries.put(keyOf(order), digest.array());
+        samples.changed(order, 1);
         if (order.compareTo(header.low) < 0) {
             header.low = cut(order, BOUND_BYTES);
         }
@@ -35,10 +41,12 @@ final class OrderIndex {
 
     void remove(Bytes order) {
         entries.delete(keyOf(order));
+        samples.changed(order, -1);
     }
 
     void wipe() {
         entries.wipe();
+        samples.clear();
         header.low = Bytes.EMPTY;
         header.high = null;
     }
@@ -47,6 +55,47 @@ final class OrderIndex {
         Bytes to = endsAtHigh(range) ? header.high : range.to();
         return entries.walk(
                 view, keyOf(startsAtLow(range) ? header.low : range.from()), to == null ? end() : keyOf(to), isReverse);
+    }
+
+    /** Whether it has samples of ranks, which are costly to find again. */
+    boolean hasRanks() {
+        return !samples.isEmpty();
+    }
+
+    /** How many entries are below an order. */
+    long rankOf(View view, Bytes order) {
+        return advance(view, samples.before(order), order, Long.MAX_VALUE).rank();
+    }
+
+    /** The order of the entry with a rank; null if there is none. */
+    @Nullable
+    Bytes orderAt(View view, long rank) {
+        Bytes found = rank < 0
+                ? Bytes.EMPTY
+                : advance(view, samples.before(rank), null, rank).order();
+        return found.isEmpty() ? null : found;
+    }
+
+    /** Walks from a sample to an order or a rank. If the entries end before, the result has no order. */
+    private RankSamples.Sample advance(View view, RankSamples.Sample from, @Nullable Bytes toOrder, long toRank) {
+        long rank = from.rank();
+        long steps = 0;
+        try (Overlay.Walk walk = walk(view, new Range(from.order(), toOrder), false)) {
+            for (; walk.hasNext(); rank++, steps++) {
+                Overlay.Entry entry = walk.next();
+                if (rank == toRank) {
+                    return new RankSamples.Sample(orderOf(entry), rank);
+                }
+                if (steps > 0 && steps % RankSamples.DISTANCE == 0) {
+                    samples.add(new RankSamples.Sample(orderOf(entry), rank));
+                    if (steps >= MAX_STEPS && samples.before(rank).rank() == rank) {
+                        throw new NotServedException(
+                                Refusal.Reason.OVERLOADED, "the ranks of the key are being counted");
+                    }
+                }
+            }
+        }
+        return new RankSamples.Sample(Bytes.EMPTY, rank);
     }
 
     /** A walk has begun with this entry. */

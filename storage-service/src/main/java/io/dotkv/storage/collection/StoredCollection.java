@@ -11,6 +11,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.ElementLeaves;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -30,6 +31,9 @@ final class StoredCollection {
 
     private static final Comparator<LargeCollection.Found> ASCENDING =
             Comparator.comparing(LargeCollection.Found::place);
+
+    /** From so many elements on, ranks are cheaper than a walk. */
+    private static final int FAR = RankSamples.DISTANCE / 2;
 
     private final Kind kind;
     private final List<Leaf> inline;
@@ -72,7 +76,54 @@ final class StoredCollection {
         return leaves.isEmpty() ? null : ElementLeaves.element(kind, leaves);
     }
 
-    Iterator<LargeCollection.Found> walk(Range range, boolean isReverse) {
+    long count(Range range) {
+        int near = Iterators.advance(walk(range, false), FAR);
+        if (near < FAR) {
+            return near;
+        }
+        ElementIndex index = ranked();
+        return index == null
+                ? Iterators.size(walk(range, false))
+                : index.rankOf(range.to()) - index.rankOf(range.from()) + inlineWithin(range);
+    }
+
+    Iterator<LargeCollection.Found> walk(Range range, boolean isReverse, long skipped) {
+        Range rest = range;
+        long left = skipped;
+        ElementIndex index = skipped - inline.size() < FAR ? null : ranked();
+        if (index != null) {
+            // All inline elements may be among the skipped ones.
+            long jumped = skipped - inline.size();
+            Bytes bound =
+                    index.orderAt(isReverse ? index.rankOf(range.to()) - jumped : index.rankOf(range.from()) + jumped);
+            if (bound == null || !range.contains(bound)) {
+                return Collections.emptyIterator();
+            }
+            Range head = new Range(range.from(), bound);
+            Range tail = new Range(bound, range.to());
+            rest = isReverse ? head : tail;
+            left -= jumped + inlineWithin(isReverse ? tail : head);
+        }
+        Iterator<LargeCollection.Found> found = walk(rest, isReverse);
+        for (; left > 0 && found.hasNext(); left--) {
+            found.next();
+        }
+        return found;
+    }
+
+    /** The index, if ranks follow from it and the inline elements. */
+    private @Nullable ElementIndex ranked() {
+        inlineElements();
+        return large != null && kind.isOrdered() && inBoth.isEmpty() ? large.index() : null;
+    }
+
+    private long inlineWithin(Range range) {
+        return found(Element::order)
+                .filter(each -> range.contains(each.place()))
+                .count();
+    }
+
+    private Iterator<LargeCollection.Found> walk(Range range, boolean isReverse) {
         if (kind.isOrdered()) {
             Comparator<LargeCollection.Found> order = isReverse ? ASCENDING.reversed() : ASCENDING;
             Iterator<LargeCollection.Found> own = found(Element::order)

@@ -141,18 +141,12 @@ public final class StoredKey implements KeyState, AutoCloseable {
 
     @Override
     public Iterator<Element> walk(Kind kind, Range range, boolean isReverse, long skipped) {
-        Iterator<LargeCollection.Found> found = collection(kind).walk(range, isReverse);
-        for (long left = skipped; left > 0 && found.hasNext(); left--) {
-            found.next();
-        }
-        return elements(found);
+        return elements(collection(kind).walk(range, isReverse, skipped));
     }
 
     @Override
     public long count(Kind kind, Range range) {
-        return range.equals(Range.ALL)
-                ? size(kind)
-                : Iterators.size(collection(kind).walk(range, false));
+        return range.equals(Range.ALL) ? size(kind) : collection(kind).count(range);
     }
 
     @Override

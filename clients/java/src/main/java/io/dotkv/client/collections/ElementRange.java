@@ -46,7 +46,7 @@ public final class ElementRange {
         return new ElementRange(template.toBuilder().setReverse(true).build());
     }
 
-    /** Skips so many elements, at the cost of a step for each. Without bounds it is the first rank or index. */
+    /** Skips so many elements. Without bounds it is the first rank or index. */
     public ElementRange withOffset(long elements) {
         if (elements < 0) {
             throw new IllegalArgumentException("an offset is not negative; count from the end with reversed()");

@@ -55,7 +55,7 @@ public final class StoredSortedSet<V> extends StoredCollection<Scored<V>> {
         return Blocking.await(async.score(member));
     }
 
-    /** The number of elements before a member, at the cost of a step for each; empty if it is missing. */
+    /** The number of elements before a member; empty if it is missing. */
     public OptionalLong rank(V member) {
         return Blocking.await(async.rank(member));
     }

@@ -37,7 +37,7 @@ public interface KeyState {
      */
     Iterator<Element> walk(Kind kind, Range range, boolean isReverse, long skipped);
 
-    /** The number of elements of a sorted set or list within a range. It costs a step for each. */
+    /** The number of elements of a sorted set or list within a range.  */
     long count(Kind kind, Range range);
 
     /** The elements whose {@linkplain Element#hashOf hash} is at least this one, in the order of their hashes. */
