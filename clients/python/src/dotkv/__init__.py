@@ -23,7 +23,7 @@ from dotkv._collections import (
 )
 from dotkv._content import Content
 from dotkv._errors import DotKvError, LockHeldError, LockLostError, NotAppliedError, RefusedError, UnknownOutcomeError
-from dotkv._feeds import AsyncFeeds, AsyncWatch, ChangeBatch, ChangeKind, KeyChange, WatchMode
+from dotkv._feeds import AsyncFeeds, AsyncWatch, ChangeBatch, ChangedElement, ChangeKind, KeyChange, WatchMode
 from dotkv._key_results import DeleteResult, GetResult, KeyEntry, PutResult, StoredValue
 from dotkv._keys import AsyncKeys, If
 from dotkv._locks import AsyncLock, AsyncLocks, Holder
@@ -60,6 +60,7 @@ __all__ = [
     "Change",
     "ChangeBatch",
     "ChangeKind",
+    "ChangedElement",
     "ClusterStatus",
     "Codec",
     "CollectionInfo",

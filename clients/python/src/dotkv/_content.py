@@ -1,7 +1,7 @@
 """Everything under a key, as reads and feeds return it."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Generic
 
@@ -28,6 +28,15 @@ class Content(Generic[V]):
     map: Mapping[str, "Content[V]"]
     expiries: tuple[datetime, ...]
     """When parts of the above expire, ascending. The fields of the map have their own."""
+    raw_map: Mapping[bytes, "Content[V]"] = field(default_factory=dict)
+    """The fields of the map whose names are not UTF-8."""
+    sorted_set: tuple[tuple[V, float], ...] = ()
+    """The elements with their scores, ascending."""
+    list: tuple[V, ...] = ()
+    large: tuple[str, ...] = ()
+    """In a feed: the large collections, of which this has only some elements: SET, MAP, SORTED_SET or LIST."""
+    positions: tuple[bytes, ...] = ()
+    """One for each value of a part of a large list. The list is in their order."""
 
 
 _ON, _OFF = 1, 2
@@ -42,8 +51,13 @@ def content_of(message: pb.Content, codec: Codec[V]) -> Content[V]:
         flag=message.flag.state == _ON,
         disable_wins_flag=message.disable_wins_flag.state != _OFF,
         last_write=codec.decode(bytes_of(message.last_write, "value")) if message.HasField("last_write") else None,
-        map={name: content_of(field, codec) for name, field in sorted(message.map.fields.items())},
+        map={name: content_of(inside, codec) for name, inside in sorted(message.map.fields.items())},
         expiries=tuple(sorted(of_timestamp(expiry.expires_at) for expiry in message.expiries)),
+        raw_map={raw.name: content_of(raw.content, codec) for raw in message.map.raw_fields},
+        sorted_set=tuple((codec.decode(bytes_of(each, "value")), each.score) for each in message.sorted_set.elements),
+        list=tuple(codec.decode(bytes_of(value, "value")) for value in message.list.values),
+        large=tuple(map(pb.DataType.Name, message.large)),
+        positions=tuple(message.list.positions),
     )
 
 
@@ -51,7 +65,7 @@ def elements_of(message: pb.SetValue, codec: Codec[V]) -> tuple[V, ...]:
     return tuple(map(codec.decode, sorted([*map(str.encode, message.elements), *message.raw_elements])))
 
 
-def bytes_of(message: Message, field: str) -> bytes:
+def bytes_of(message: Message, name: str) -> bytes:
     """A key or value, whichever of its two forms the node has chosen."""
-    data: bytes = getattr(message, f"raw_{field}") or getattr(message, field).encode()
+    data: bytes = getattr(message, f"raw_{name}") or getattr(message, name).encode()
     return data

@@ -13,6 +13,7 @@ from dotkv._content import Content, bytes_of, content_of
 from dotkv._errors import NotAppliedError
 from dotkv._pages import Pages
 from dotkv._proto import feed as pb
+from dotkv._proto import replication
 from dotkv._resuming import Resuming
 from dotkv._strict_batch import StrictEntry, entries_of
 from dotkv._times import of_timestamp, to_timestamp
@@ -39,6 +40,11 @@ class ChangeKind(enum.Enum):
     EXPIRED = 3
     RESYNC = 4
     """Changes of the partition were missed. Every consumer must handle it: see docs/guide/feeds.md#resync."""
+    ELEMENT_WRITTEN = 5
+    """An element of a large collection was added or changed. The content has only this element."""
+    ELEMENT_REMOVED = 6
+    ELEMENTS_CLEARED = 7
+    """Only among events: a write has replaced a large collection by another."""
 
     @classmethod
     def _missing_(cls, value: object) -> "ChangeKind":
@@ -60,6 +66,20 @@ class WatchOptions(TypedDict, Generic[K], total=False):
     strict: bool
     """Watches the groups of strict keys."""
     until_caught_up: bool
+    elements: bool
+    """Also delivers the changes of single elements of large collections."""
+
+
+@dataclass(frozen=True)
+class ChangedElement:
+    """An element of a large collection."""
+
+    type: str
+    """Of its collection: SET, MAP, SORTED_SET or LIST."""
+    id: bytes
+    """Identifies it in its collection: the first 16 bytes of the SHA-256 of its name."""
+    name: bytes | None
+    """None for a list, and for a removal among states, because nothing is kept of a removed element."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +96,7 @@ class KeyChange(Generic[K, V]):
     id: str
     """Of an event: the same in each delivery."""
     time: datetime | None
+    element: ChangedElement | None = None
 
 
 @dataclass(frozen=True)
@@ -160,7 +181,13 @@ class AsyncWatch(Generic[K, V]):
             entries=tuple(entries_of(change.entries, self._values)),
             id=change.id,
             time=of_timestamp(change.time) if change.HasField("time") else None,
+            element=_element(change.element) if change.HasField("element") else None,
         )
+
+
+def _element(element: pb.ChangedElement) -> ChangedElement:
+    name = bytes_of(element, "name") if element.WhichOneof("name_form") else None
+    return ChangedElement(replication.DataType.Name(element.type), element.id, name)
 
 
 class AsyncFeeds(Generic[K, V]):
@@ -188,6 +215,7 @@ class AsyncFeeds(Generic[K, V]):
             since=to_timestamp(options.get("since")),
             strict=options.get("strict"),
             until_caught_up=options.get("until_caught_up"),
+            elements=options.get("elements"),
             **start,
         )
         return AsyncWatch(self._caller, request, self._keys, self._values)

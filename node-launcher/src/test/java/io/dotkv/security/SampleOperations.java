@@ -133,6 +133,7 @@ final class SampleOperations {
         RestoreJob job = new RestoreJob(
                 "", new BackupOperation.Source("", 1, 0), Bytes.EMPTY, Bytes.EMPTY, RestoreJob.Mode.ONCE, 0);
         return List.of(
-                new BackupOperation.BeginRestore(job, 0), new BackupOperation.RestoreRows(job, "", 0, List.of(), 0));
+                new BackupOperation.BeginRestore(job, 0),
+                new BackupOperation.RestoreRows(job, "", 0, List.of(), true, 0));
     }
 }

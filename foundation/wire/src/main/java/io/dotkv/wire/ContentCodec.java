@@ -2,16 +2,20 @@ package io.dotkv.wire;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.proto.replication.v1.CounterValue;
 import io.dotkv.proto.replication.v1.DataType;
 import io.dotkv.proto.replication.v1.FlagState;
 import io.dotkv.proto.replication.v1.FlagValue;
+import io.dotkv.proto.replication.v1.ListElements;
 import io.dotkv.proto.replication.v1.MapValue;
+import io.dotkv.proto.replication.v1.RawField;
 import io.dotkv.proto.replication.v1.RegisterValue;
 import io.dotkv.proto.replication.v1.RegisterValues;
 import io.dotkv.proto.replication.v1.SetValue;
-import java.nio.charset.StandardCharsets;
+import io.dotkv.proto.replication.v1.SortedSetElement;
+import io.dotkv.proto.replication.v1.SortedSetValue;
 import java.util.SortedSet;
 
 /** Encodes the contents of a key, for a node and for a client that reads the rows of one storage. Any thread. */
@@ -35,9 +39,11 @@ public final class ContentCodec {
                 case DISABLE_WINS_FLAG ->
                     message.setDisableWinsFlag(FlagValue.newBuilder().setState(FlagState.OFF));
                 case MAP -> message.setMap(map(content));
-                case SORTED_SET, LIST -> {}
+                case SORTED_SET -> message.setSortedSet(sortedSet(content));
+                case LIST -> message.setList(list(content));
             }
         }
+        content.large().forEach(type -> message.addLarge(encode(type)));
         content.expiries()
                 .forEach(expiry -> message.addExpiriesBuilder()
                         .setType(encode(expiry.type()))
@@ -73,12 +79,37 @@ public final class ContentCodec {
         return set.build();
     }
 
-    /** Names are text: that is what updates give. Others, which no update makes, are shown as well as text can. */
+    private static SortedSetValue sortedSet(Content content) {
+        SortedSetValue.Builder set = SortedSetValue.newBuilder();
+        for (Element element : content.sortedSet()) {
+            ByteString name = AlgebraCodec.encode(element.name());
+            SortedSetElement.Builder message = SortedSetElement.newBuilder().setScore(element.score());
+            set.addElements(name.isValidUtf8() ? message.setValueBytes(name) : message.setRawValue(name));
+        }
+        return set.build();
+    }
+
+    private static ListElements list(Content content) {
+        ListElements.Builder list = ListElements.newBuilder();
+        for (Element element : content.list()) {
+            list.addValues(register(element.value()));
+            if (content.large().contains(io.dotkv.kernel.types.DataType.LIST)) {
+                list.addPositions(AlgebraCodec.encode(element.order()));
+            }
+        }
+        return list.build();
+    }
+
     private static MapValue map(Content content) {
         MapValue.Builder map = MapValue.newBuilder();
-        content.fields()
-                .forEach((name, field) ->
-                        map.putFields(new String(name.array(), StandardCharsets.UTF_8), encode(field)));
+        content.fields().forEach((name, field) -> {
+            ByteString bytes = AlgebraCodec.encode(name);
+            if (bytes.isValidUtf8()) {
+                map.putFields(bytes.toStringUtf8(), encode(field));
+            } else {
+                map.addRawFields(RawField.newBuilder().setName(bytes).setContent(encode(field)));
+            }
+        });
         return map.build();
     }
 
@@ -92,7 +123,8 @@ public final class ContentCodec {
             case ENABLE_WINS_FLAG -> DataType.FLAG;
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
-            case SORTED_SET, LIST -> DataType.DATA_TYPE_UNSPECIFIED;
+            case SORTED_SET -> DataType.SORTED_SET;
+            case LIST -> DataType.LIST;
         };
     }
 }

@@ -53,7 +53,7 @@ public sealed interface BackupOperation<R> extends Operation<R> {
     }
 
     /** A complete snapshot, which has what was acknowledged before this wall time. */
-    record Snapshot(NodeId node, long wallMillis, DotSet clock) {}
+    record Snapshot(NodeId node, long wallMillis, DotSet clock, boolean hasLargeCollections) {}
 
     /** Notes a complete backup of this cluster. Returns whether it is the newest. */
     record RecordBackup(String clusterId, long startedMillis, long deadlineNanos) implements BackupOperation<Boolean> {}
@@ -61,8 +61,13 @@ public sealed interface BackupOperation<R> extends Operation<R> {
     /** Registers a restore, and raises the fencing tokens above those of its source. Returns the id of this cluster. */
     record BeginRestore(RestoreJob job, long deadlineNanos) implements BackupOperation<String> {}
 
-    /** Restores the next rows of a partition of the backup, at least one and ascending. */
-    record RestoreRows(RestoreJob job, String clusterId, int partition, List<KeyedRow> rows, long deadlineNanos)
+    /**
+     * Restores the next rows of a partition of the backup, at least one and ascending.
+     *
+     * @param isLast whether the partition has no further ones
+     */
+    record RestoreRows(
+            RestoreJob job, String clusterId, int partition, List<KeyedRow> rows, boolean isLast, long deadlineNanos)
             implements BackupOperation<Restored> {}
 
     /**

@@ -160,8 +160,17 @@ public sealed interface Operation<R>
         }
     }
 
-    /** A read of everything under a key: its plain values and its data types. */
-    record ReadContent(Read read) implements Operation<KeyContent> {
+    /**
+     * A read of everything under a key: its plain values and its data types.
+     *
+     * @param page present to read large collections page by page: the token of the page, which is empty for the first
+     */
+    record ReadContent(Read read, Optional<String> page) implements Operation<KeyContent> {
+
+        /** A read of all at once. */
+        public ReadContent(Read read) {
+            this(read, Optional.empty());
+        }
 
         @Override
         public List<Access> access() {

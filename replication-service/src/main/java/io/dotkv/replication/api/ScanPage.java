@@ -21,14 +21,17 @@ public record ScanPage(List<Entry> entries, Optional<PageToken> next) {
      *
      * @param values its current plain values, newest first
      * @param types what it has beside them
+     * @param large those of the types that are large collections
      * @param context covers the values
      * @param leftOut its values that did not fit into the page, newest first
-     * @param content all that is under the key, when it was asked for and fits into the page; values is empty then
+     * @param content all that is under the key, when it was asked for, fits into the page and has no large
+     *     collection; values is empty then
      */
     public record Entry(
             Key key,
             List<Leaf> values,
             List<DataType> types,
+            List<DataType> large,
             ContextToken context,
             List<Dot> leftOut,
             Optional<Content> content) {}

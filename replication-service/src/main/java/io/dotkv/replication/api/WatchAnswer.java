@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.storage.api.strict.Group;
 import java.util.List;
@@ -46,6 +47,27 @@ public record WatchAnswer(
      */
     public record OfKey(
             PartitionId partition, Optional<Dot> dot, Key key, long wallMillis, Content content, boolean isExpiry)
+            implements Change {}
+
+    /**
+     * An element of a large collection has changed.
+     *
+     * @param id the digest of its name
+     * @param name empty for a list, and if it is not known any more
+     * @param content only this element; empty if it is gone
+     */
+    public record OfElement(
+            PartitionId partition,
+            Optional<Dot> dot,
+            ElementRows collection,
+            long wallMillis,
+            Bytes id,
+            Optional<Bytes> name,
+            Optional<Content> content)
+            implements Change {}
+
+    /** A write has replaced a large collection by another. */
+    public record Cleared(PartitionId partition, Optional<Dot> dot, ElementRows collection, long wallMillis)
             implements Change {}
 
     /**

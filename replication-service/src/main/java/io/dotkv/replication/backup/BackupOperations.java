@@ -32,8 +32,7 @@ public final class BackupOperations {
             case BackupOperation.RecordBackup(String clusterId, long startedMillis, long deadlineNanos) ->
                 backups.record(clusterId, startedMillis, deadlineNanos);
             case BackupOperation.BeginRestore(RestoreJob job, long deadlineNanos) -> backups.begin(job, deadlineNanos);
-            case BackupOperation.RestoreRows next ->
-                backups.restore(next.job(), next.clusterId(), next.partition(), next.rows(), next.deadlineNanos());
+            case BackupOperation.RestoreRows next -> backups.restore(next);
         };
     }
 

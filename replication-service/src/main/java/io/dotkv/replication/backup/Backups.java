@@ -1,28 +1,20 @@
 package io.dotkv.replication.backup;
 
-import com.google.common.collect.Lists;
 import io.dotkv.cluster.api.Agreement;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BackupOperation.Restored;
 import io.dotkv.replication.api.BackupOperation.Source;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.RestoreJob;
-import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.FailureMessages;
-import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.Locks;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Group;
-import io.dotkv.storage.api.strict.Transaction;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,17 +29,15 @@ public final class Backups {
     /** The source can go on after its last backup. Its tokens are covered for so many changes of its register. */
     private static final long SPARE_EPOCHS = 100_000;
 
-    private static final int ROWS_AT_ONCE = 32;
-
     private final RequestPorts port;
     private final StrictKeys keys;
-    private final RowRestorer rows;
+
     private final GroupRestorer groups;
 
     public Backups(RequestPorts port, StrictKeys keys) {
         this.port = port;
         this.keys = keys;
-        this.rows = new RowRestorer(port, keys);
+
         this.groups = new GroupRestorer(keys, port.clock());
     }
 
@@ -111,69 +101,8 @@ public final class Backups {
     /**
      * Restores the next rows of a partition of the backup, at least one and ascending, and then records the last key.
      */
-    public CompletionStage<Result<Restored>> restore(
-            RestoreJob job, String clusterId, int partition, List<KeyedRow> next, long deadlineNanos) {
-        Key progress = job.progress(partition);
-        Bytes last = next.getLast().key().bytes();
-        return Result.then(
-                Result.then(topologyOf(clusterId), topology -> keys.read(progress, deadlineNanos)), before -> {
-                    Bytes done = job.mode() == RestoreJob.Mode.ONCE ? lastKeyIn(before.group()) : Bytes.EMPTY;
-                    return Result.then(
-                            each(
-                                    next,
-                                    row -> row.key().bytes().compareTo(done) <= 0
-                                            ? Result.done(RestoreResult.DONE_BEFORE)
-                                            : restoreRow(job, clusterId, row, deadlineNanos)),
-                            results -> Result.then(
-                                    advance(progress, last, deadlineNanos),
-                                    recorded -> Result.done(new Restored(results, done))));
-                });
-    }
-
-    private CompletionStage<Result<RestoreResult>> restoreRow(
-            RestoreJob job, String clusterId, KeyedRow row, long deadlineNanos) {
-        try {
-            return row.key().isReserved()
-                    ? groups.restore(job, job.isOf(clusterId) ? 0 : job.sequenceGap(), row, deadlineNanos)
-                    : rows.restore(job, row, deadlineNanos);
-        } catch (MalformedException e) {
-            return Result.refused(new Failure(
-                    Failure.Reason.INVALID_REQUEST,
-                    "Key " + KeyText.of(row.key()) + " cannot be restored: " + e.getMessage() + "."));
-        }
-    }
-
-    private CompletionStage<Result<Boolean>> advance(Key progress, Bytes last, long deadlineNanos) {
-        return groups.change(
-                progress,
-                now -> lastKeyIn(now).compareTo(last) < 0
-                        ? List.of(new Transaction.Put(Bytes.EMPTY, last, 0))
-                        : List.of(),
-                deadlineNanos);
-    }
-
-    private static Bytes lastKeyIn(Group progress) {
-        return progress.entry(Bytes.EMPTY).map(Group.Entry::value).orElse(Bytes.EMPTY);
-    }
-
-    /** Works on some rows at a time, until one fails. */
-    private static CompletionStage<Result<List<RestoreResult>>> each(
-            List<KeyedRow> all, Function<KeyedRow, CompletionStage<Result<RestoreResult>>> work) {
-        CompletionStage<Result<List<RestoreResult>>> results = Result.done(new ArrayList<>());
-        for (List<KeyedRow> some : Lists.partition(all, ROWS_AT_ONCE)) {
-            results = Result.then(
-                    results, before -> collect(some.stream().map(work).toList(), before));
-        }
-        return results;
-    }
-
-    private static CompletionStage<Result<List<RestoreResult>>> collect(
-            List<CompletionStage<Result<RestoreResult>>> running, List<RestoreResult> into) {
-        CompletionStage<Result<Boolean>> added = Result.done(true);
-        for (CompletionStage<Result<RestoreResult>> one : running) {
-            added = Result.then(added, before -> Result.then(one, result -> Result.done(into.add(result))));
-        }
-        return Result.then(added, all -> Result.done(into));
+    public CompletionStage<Result<Restored>> restore(BackupOperation.RestoreRows next) {
+        return Result.then(topologyOf(next.clusterId()), _ -> new RestoreCall(next, port, keys).start());
     }
 
     private CompletionStage<Result<Topology>> topologyOf(String clusterId) {

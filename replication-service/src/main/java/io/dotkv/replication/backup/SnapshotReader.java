@@ -4,6 +4,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.BackupOperation.Snapshot;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
@@ -49,6 +50,7 @@ public final class SnapshotReader {
     private final Function<List<KeyedRow>, CompletionStage<?>> taker;
     private final long startMillis;
     private volatile @Nullable PullMessage last;
+    private volatile boolean hasLargeCollections;
 
     private record Voter(ReplicaClient replica, DotSet clock) {}
 
@@ -122,7 +124,7 @@ public final class SnapshotReader {
                                     && end.full()
                                     && end.voting()
                                     && end.clock().containsAll(required)
-                            ? Result.done(new Snapshot(replica.node(), startMillis, end.clock()))
+                            ? Result.done(new Snapshot(replica.node(), startMillis, end.clock(), hasLargeCollections))
                             : unavailable(replica.node() + " has sent no complete snapshot");
                 });
     }
@@ -131,6 +133,9 @@ public final class SnapshotReader {
         last = message;
         if (!(message instanceof PullMessage.Rows rows)) {
             return CompletableFuture.completedFuture(true);
+        }
+        if (rows.deltas().stream().anyMatch(delta -> ElementRows.ownerOf(delta.key()) != null)) {
+            hasLargeCollections = true;
         }
         return taker.apply(rows.deltas().stream()
                 .filter(delta -> !delta.leaves().isEmpty() && isBackedUp(delta.key()))
@@ -144,7 +149,7 @@ public final class SnapshotReader {
 
     /** All but the history, the progress of restores and the pages of receipts. */
     private static boolean isBackedUp(Key key) {
-        return !key.isReserved()
+        return !SavedRows.isGroup(key)
                 || (KeySpace.isGroup(key)
                         && !key.bytes().startsWith(KeySpace.RESTORES.prefix())
                         && !key.bytes().startsWith(KeySpace.RECEIPTS.prefix()));

@@ -2,7 +2,6 @@ package io.dotkv.replication.batch;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.types.Content;
 import io.dotkv.replication.api.BatchOperation;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
@@ -44,8 +43,12 @@ final class SetCombination implements BatchResults<KeyContent, SortedSet<Bytes>>
     @Override
     public Optional<Failure> ended(int index, Result<KeyContent> result) {
         return switch (result) {
-            case Result.Done<KeyContent>(KeyContent(Content content, var _)) ->
-                add(index, request.sets().get(index).isRemoveWins() ? content.removeWinsSet() : content.addWinsSet());
+            case Result.Done<KeyContent>(KeyContent read) ->
+                add(
+                        index,
+                        request.sets().get(index).isRemoveWins()
+                                ? read.content().removeWinsSet()
+                                : read.content().addWinsSet());
             case Result.Failed<KeyContent> failed -> Optional.of(failed.failure());
         };
     }

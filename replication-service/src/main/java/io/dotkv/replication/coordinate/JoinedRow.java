@@ -2,9 +2,6 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.types.Content;
-import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Result;
@@ -14,6 +11,11 @@ import java.util.List;
 
 /** The join of what these nodes have of a row. */
 public record JoinedRow(Row row, List<NodeId> answeredBy) {
+
+    /** Without the leaves that have expired. */
+    public JoinedRow liveAt(long wallMillis) {
+        return new JoinedRow(row.liveAt(wallMillis), answeredBy);
+    }
 
     /** The plain values, as many of them as the answer may have. */
     public Result<PlainValues> values(Operation.Read read, Topology topology) {
@@ -31,15 +33,5 @@ public record JoinedRow(Row row, List<NodeId> answeredBy) {
                 topology.tokens().context(topology.partitionOf(read.key()), part.context()),
                 answeredBy,
                 part.dotsLeftOut()));
-    }
-
-    /** Everything under the key. */
-    public Result<KeyContent> content(Operation.Read read) {
-        try {
-            return new Result.Done<>(new KeyContent(Content.of(row.leaves()), answeredBy));
-        } catch (MalformedException e) {
-            return new Result.NotApplied<>(
-                    FailureMessages.unknownType(FailureMessages.subject(read), String.valueOf(e.getMessage())));
-        }
     }
 }

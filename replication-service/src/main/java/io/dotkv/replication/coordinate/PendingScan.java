@@ -5,6 +5,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
+import io.dotkv.kernel.types.DataType;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
@@ -203,11 +204,15 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
 
     private Entry entry(KeyedRow keyed) throws MalformedException {
         PlainView plain = PlainView.of(keyed.row()).within(scan.portion().without(FRAME_BYTES + 2L * Key.MAX_BYTES));
-        boolean withContent = scan.withContent() && sizeOf(keyed) <= scan.maxBytes() - FRAME_BYTES;
+        List<DataType> large = plain.types().isEmpty()
+                ? List.of()
+                : Content.largeIn(keyed.row().leaves());
+        boolean withContent = scan.withContent() && large.isEmpty() && sizeOf(keyed) <= scan.maxBytes() - FRAME_BYTES;
         return new Entry(
                 keyed.key(),
                 withContent ? List.of() : plain.values(),
                 plain.types(),
+                large,
                 topology.tokens().context(topology.partitionOf(keyed.key()), plain.context()),
                 withContent ? List.of() : plain.dotsLeftOut(),
                 withContent ? Optional.of(Content.of(keyed.row().leaves())) : Optional.empty());
@@ -224,7 +229,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         for (Leaf value : entry.values()) {
             bytes += Portion.sizeOf(value);
         }
-        return bytes + 2L * entry.types().size() + 48L * entry.leftOut().size();
+        return bytes + 4L * entry.types().size() + 48L * entry.leftOut().size();
     }
 
     private Result<ScanPage> scanned(List<Entry> entries, Optional<Key> after) {

@@ -70,6 +70,12 @@ final class Diagnosis {
                         + " Reads at QUORUM leave them out."));
     }
 
+    static String ofLarge(List<DataType> types) {
+        return "It has a large collection (" + names(types)
+                + "). Its head counts as one part, and each change rewrites it."
+                + " The elements that have rows of their own are not counted or compared here: `dotkv cluster scrub` compares them.";
+    }
+
     private static String count(int parts) {
         return parts + (parts == 1 ? " part" : " parts");
     }

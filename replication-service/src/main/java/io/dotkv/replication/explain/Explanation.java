@@ -66,6 +66,9 @@ final class Explanation {
         List<DataType> types = Content.typesIn(typed);
         PlacedParts parts = PlacedParts.of(types, typed, replicas, rows);
         List<String> findings = Diagnosis.of(copies, values, unlisted, parts, nameOf);
+        if (!Content.largeIn(typed).isEmpty()) {
+            findings.add(Diagnosis.ofLarge(Content.largeIn(typed)));
+        }
         return new KeyExplanation(partition, copies, values, unlisted, types, findings);
     }
 

@@ -4,10 +4,15 @@ import com.google.common.collect.Maps;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.Content;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Result;
@@ -87,7 +92,7 @@ final class FeedDelivery {
                 }
                 for (KeyChange change : page.changes()) {
                     shown(page.partition(), change, batch.groups().get(change.key()))
-                            .ifPresent(changes::add);
+                            .ifPresent(next -> add(next, changes));
                 }
             }
         } catch (MalformedException e) {
@@ -101,6 +106,20 @@ final class FeedDelivery {
                 batch.behind(),
                 batch.stalled(),
                 batch.unavailable()));
+    }
+
+    /** A delete is one change: the state of the key tells that the collections before it are gone. */
+    private static void add(WatchAnswer.Change next, List<WatchAnswer.Change> changes) {
+        while (next instanceof WatchAnswer.OfKey key
+                && !changes.isEmpty()
+                && changes.getLast() instanceof WatchAnswer.Cleared cleared
+                && cleared.collection().owner().equals(key.key())
+                && !key.content()
+                        .large()
+                        .contains(ElementLeaves.typeOf(cleared.collection().kind()))) {
+            changes.removeLast();
+        }
+        changes.add(next);
     }
 
     /** A snapshot has no deleted keys. */
@@ -119,14 +138,50 @@ final class FeedDelivery {
                             partition, change.dot(), KeySpace.KEYS.nameOf(change.key()), readable, isDeleted));
         }
         long atMillis = change.wallMillis() != 0 ? change.wallMillis() : clock.wallMillis();
+        ElementRows collection = ElementRows.of(change.key());
+        if (collection != null && collection.isControl(change.key())) {
+            return LargeCollections.clearMarks(change.row()).stream()
+                    .filter(mark -> change.dot().equals(Optional.of(mark.dot())))
+                    .findFirst()
+                    .map(_ -> new WatchAnswer.Cleared(partition, change.dot(), collection, change.wallMillis()));
+        }
         Content content = Content.of(change.row().liveAt(atMillis).leaves());
+        if (collection != null) {
+            return content.isEmpty() && change.dot().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(ofElement(partition, change, collection, content));
+        }
         return (content.isEmpty() || change.isExpiry()) && change.dot().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new WatchAnswer.OfKey(
                         partition, change.dot(), change.key(), change.wallMillis(), content, change.isExpiry()));
     }
 
+    private static WatchAnswer.Change ofElement(
+            PartitionId partition, KeyChange change, ElementRows collection, Content content) {
+        return new WatchAnswer.OfElement(
+                partition,
+                change.dot(),
+                collection,
+                change.wallMillis(),
+                collection.digestIn(change.key()),
+                change.row().leaves().stream()
+                        .findFirst()
+                        .filter(_ -> collection.kind() != Kind.LIST)
+                        .map(ElementLeaves::nameOf),
+                content.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(content.asPartOf(ElementLeaves.typeOf(collection.kind()))));
+    }
+
+    /** The history lacks the elements that were written before it began, so it cannot tell a large collection. */
     static Result<Content> content(Row row) {
+        if (LargeCollections.hasHead(row)) {
+            return new Result.NotApplied<>(new Failure(
+                    Failure.Reason.NO_HISTORY,
+                    "The key had a large collection at that time, of which the history has only the changes. Read these"
+                            + " with a watch of events, or with `dotkv history`."));
+        }
         try {
             return new Result.Done<>(Content.of(row.leaves()));
         } catch (MalformedException e) {

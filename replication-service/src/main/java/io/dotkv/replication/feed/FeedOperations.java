@@ -46,7 +46,8 @@ public final class FeedOperations {
         FeedFilter rows = new FeedFilter(
                 follow.keys().mode(),
                 follow.isStrict() ? KeySpace.KEYS.prefix().concat(follow.prefix()) : follow.prefix(),
-                follow.keys().isExact());
+                follow.keys().isExact(),
+                follow.keys().hasElements() && !follow.isStrict());
         Watch.Start start = follow.start() instanceof Watch.InGroup group
                 ? new Watch.InGroup(group.name(), userOf(caller, group.name()))
                 : follow.start();

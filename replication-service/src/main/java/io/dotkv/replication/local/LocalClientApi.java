@@ -20,6 +20,7 @@ import io.dotkv.replication.backup.BackupOperations;
 import io.dotkv.replication.feed.FeedOperations;
 import io.dotkv.replication.strict.LockOperations;
 import io.dotkv.replication.strict.StrictOperations;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,7 +60,9 @@ public final class LocalClientApi implements ClientApi {
         return switch (operation) {
             case Operation.Write write when !write.key().isReserved() -> layer.write(write);
             case Operation.Read read when !read.key().isReserved() -> layer.read(read);
-            case Operation.ReadContent(Operation.Read read) when !read.key().isReserved() -> layer.content(read);
+            case Operation.ReadContent(Operation.Read read, Optional<String> page)
+            when !read.key().isReserved() ->
+                page.map(token -> layer.contentPage(read, token)).orElseGet(() -> layer.content(read));
             case Operation.Scan scan when !scan.prefix().startsWith(Key.RESERVED) -> layer.scan(scan);
             case Operation.Explain(Key key)
             when !key.isReserved() -> layer.admin().explain(key);

@@ -29,6 +29,7 @@ import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.command.LagCheck;
 import io.dotkv.replication.command.PendingCommands;
+import io.dotkv.replication.coordinate.ContentRead;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.KeyCatchUp;
@@ -192,12 +193,24 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<PlainValues>> read(Operation.Read read) {
-        return read(read, (joined, current) -> joined.values(read, current));
+        return read(
+                read,
+                (joined, current) -> joined.liveAt(ports.clock().wallMillis()).values(read, current));
     }
 
     @Override
     public CompletionStage<Result<KeyContent>> content(Operation.Read read) {
-        return read(read, (joined, current) -> joined.content(read));
+        return new ContentRead(read, requests, this::row).whole();
+    }
+
+    /** Reads a page of everything under a key; the first for an empty token. */
+    public CompletionStage<Result<KeyContent>> contentPage(Operation.Read read, String token) {
+        return new ContentRead(read, requests, this::row).page(token);
+    }
+
+    /** With the leaves that have expired: a deadline is one. */
+    private CompletionStage<Result<JoinedRow>> row(Operation.Read read) {
+        return read(read, (joined, _) -> new Result.Done<>(joined));
     }
 
     /** Runs commands on ordinary keys. */
@@ -212,9 +225,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
                     ? current.tokens().context(read.session().get(), current.partitionOf(read.key()))
                     : DotSet.EMPTY;
             return newest -> new PendingRead(read, session, newest, requests)
-                    .start(result -> result.flatMap(joined -> view.apply(
-                            new JoinedRow(joined.row().liveAt(ports.clock().wallMillis()), joined.answeredBy()),
-                            newest)));
+                    .start(result -> result.flatMap(joined -> view.apply(joined, newest)));
         });
     }
 

@@ -2,6 +2,7 @@ package io.dotkv.replication.route;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.ElementRows;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,14 @@ public final class KeyText {
 
     private KeyText() {}
 
+    /** A row of a large collection is named by the key of the collection. */
     public static String of(Key key) {
-        return of(key.bytes());
+        Key owner = ElementRows.ownerOf(key);
+        ElementRows rows = ElementRows.of(key);
+        if (owner == null || rows == null) {
+            return of((owner == null ? key : owner).bytes());
+        }
+        return of(owner.bytes()) + (rows.isControl(key) ? " (control row)" : " (element " + rows.digestIn(key) + ")");
     }
 
     public static String of(Bytes bytes) {

@@ -70,7 +70,9 @@ class BackupsTest {
                 Bytes.utf8(key),
                 RestoreJob.Mode.ONCE,
                 0);
-        return node.replication().backups().restore(job, clusterId, 0, rows, node.deadlineNanos());
+        return node.replication()
+                .backups()
+                .restore(new BackupOperation.RestoreRows(job, clusterId, 0, rows, true, node.deadlineNanos()));
     }
 
     private OptionalLong counter(String key) {

@@ -1,12 +1,14 @@
 package io.dotkv.storage.feed;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.api.feed.KeyChange;
 import io.dotkv.storage.api.feed.Retention;
@@ -47,11 +49,25 @@ public final class HistoryWriter {
         }
         Dot dot = write.events().getFirst();
         Row after = before.fill(rows.clock()).join(new Row(write.leaves(), write.context()));
-        KeyChange change = new KeyChange(write.key(), after, Optional.of(dot), wallMillis, isExpiry);
+        KeyChange change = new KeyChange(
+                write.key(), named(write.key(), before, after, dot), Optional.of(dot), wallMillis, isExpiry);
         Delta record = new HistoryRecord(change, rows.clock())
                 .delta(partition, rows.next(dot.actor()), retention.of(write.key()));
         rows.join(record, Row.EMPTY);
         return write.withHistory(record);
+    }
+
+    /** The key of an element row is a digest. So the record of a removal keeps the path, in a leaf that has expired. */
+    private static Row named(Key key, Row before, Row after, Dot removal) {
+        ElementRows rows = ElementRows.of(key);
+        if (rows == null
+                || rows.isControl(key)
+                || !after.leaves().isEmpty()
+                || before.leaves().isEmpty()) {
+            return after;
+        }
+        Leaf removed = before.leaves().getFirst();
+        return new Row(List.of(new Leaf(removal, removed.path(), removed.time(), Bytes.EMPTY, 1)), after.context());
     }
 
     /** Whether the record of a write of this key is still to come from another replica. */

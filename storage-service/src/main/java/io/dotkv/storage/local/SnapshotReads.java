@@ -267,7 +267,7 @@ final class SnapshotReads {
                     answers.add(() -> {
                         PullAnswer answer = new PullAnswer(each.snapshot(), sender, theirs, newId(), quarantine::note)
                                 .inBatchesOf(replica.settings().pullBytes());
-                        return isOfBackup ? answer.asSnapshot() : answer;
+                        return isOfBackup ? answer.asSnapshot(clock.wallMillis()) : answer;
                     });
                 }
             });

@@ -20,6 +20,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.replica.pull.BackupRows;
 import io.dotkv.storage.replica.retry.WriteIdCursor;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
@@ -74,6 +75,7 @@ public final class PullAnswer {
     private int batches;
     private final Consumer<Key> onDamage;
     private @Nullable String damage;
+    private @Nullable BackupRows backup;
 
     /**
      * Who sends: its node's number, and of its replica at the snapshot the clock, whether it votes, the promises about
@@ -122,8 +124,9 @@ public final class PullAnswer {
         }
     }
 
-    /** Sends all rows in the order of their keys, and no names. */
-    public PullAnswer asSnapshot() {
+    /** Sends all rows as a backup has them at this time, in the order of their keys, and no names. */
+    public PullAnswer asSnapshot(long wallMillis) {
+        backup = new BackupRows(view, store, wallMillis);
         full = true;
         need = DotSet.EMPTY;
         sentUpTo = Bytes.EMPTY;
@@ -249,8 +252,7 @@ public final class PullAnswer {
         try {
             return source.row().fill(sender.clock());
         } catch (DamagedRowException e) {
-            damage = e.getMessage();
-            onDamage.accept(e.key());
+            noteDamage(e);
             return null;
         }
     }
@@ -265,16 +267,41 @@ public final class PullAnswer {
             while (rowsDone && rows.next()) {
                 Key key = EngineKeys.keyOf(rows.key());
                 Row row = exported(() -> PartitionStore.decode(key, rows.value()));
-                if (row == null) {
+                int before = deltas.size();
+                if (row == null || !add(key, row, deltas)) {
                     return breakOff(key, after, deltas);
                 }
-                deltas.add(deltaOf(key, row, List.of()));
                 bytes += key.bytes().length() + row.weightBytes();
+                if (deltas.size() > before && !deltas.get(before).key().equals(key)) {
+                    // In a backup, the row of a key comes with the first row of its collections.
+                    bytes += deltas.get(before).weightBytes();
+                }
                 sentUpTo = key.bytes();
                 rowsDone = bytes < batchBytes;
             }
         }
         return range(deltas, after, rowsDone ? Optional.empty() : Optional.of(sentUpTo));
+    }
+
+    /** Whether the row could be added: that of a backup depends on other rows, which can be damaged. */
+    private boolean add(Key key, Row row, List<Delta> deltas) {
+        if (backup == null) {
+            return deltas.add(deltaOf(key, row, List.of()));
+        }
+        try {
+            backup.of(key, row)
+                    .forEach(
+                            saved -> deltas.add(deltaOf(saved.key(), saved.row().fill(sender.clock()), List.of())));
+            return true;
+        } catch (DamagedRowException e) {
+            noteDamage(e);
+            return false;
+        }
+    }
+
+    private void noteDamage(DamagedRowException e) {
+        damage = e.getMessage();
+        onDamage.accept(e.key());
     }
 
     /** The names of events that are not in the log, when all rows are sent; null when there are no more. */

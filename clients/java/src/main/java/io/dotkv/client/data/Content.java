@@ -19,6 +19,12 @@ import java.util.Set;
  * @param removeWinsSet the remove-wins set, in the same order
  * @param map the fields of the map that are not empty, by name
  * @param expiries the parts that expire; the fields of the map have their own
+ * @param rawMap the fields of the map whose names are not UTF-8
+ * @param sortedSet the scores of the elements of the sorted set, in ascending order
+ * @param list the values of the list
+ * @param large the large collections, of which this has only some elements, or none. Only feeds and paged reads name
+ *     any
+ * @param positions one for each value of a part of a large list. The list is in their order
  */
 public record Content<V>(
         Set<DataType> types,
@@ -28,14 +34,45 @@ public record Content<V>(
         Set<V> set,
         Set<V> removeWinsSet,
         Map<String, Content<V>> map,
-        List<Expiry<V>> expiries) {
+        List<Expiry<V>> expiries,
+        Map<Bytes, Content<V>> rawMap,
+        Map<V, Double> sortedSet,
+        List<V> list,
+        Set<DataType> large,
+        List<Bytes> positions) {
+
+    /** A content with only the types that {@code update} writes. */
+    public Content(
+            Set<DataType> types,
+            List<V> register,
+            Optional<V> lastWrite,
+            long counter,
+            Set<V> set,
+            Set<V> removeWinsSet,
+            Map<String, Content<V>> map,
+            List<Expiry<V>> expiries) {
+        this(
+                types,
+                register,
+                lastWrite,
+                counter,
+                set,
+                removeWinsSet,
+                map,
+                expiries,
+                Map.of(),
+                Map.of(),
+                List.of(),
+                Set.of(),
+                List.of());
+    }
 
     /**
      * When one part expires.
      *
      * @param <V> the type of elements
      * @param type the type of the part
-     * @param element which element, if the part is in a set
+     * @param element which element, if the part is in a set. A sorted set and a list expire as a whole
      * @param position the index of the value, if the part is in a multi-value register; otherwise 0
      * @param expiresAt from then on the part is not returned; of a counter, the time of its last share
      */

@@ -16,8 +16,12 @@ public enum DataType {
     FLAG,
     /** A flag that is initially on, and of which disabling wins. */
     DISABLE_WINS_FLAG,
-    /** A map, whose fields hold any of these types. */
+    /** A map, whose fields hold any of the types above. */
     MAP,
+    /** A set whose elements are ordered by their scores. */
+    SORTED_SET,
+    /** A list. */
+    LIST,
     /** A type of a newer node. */
     UNKNOWN
 }

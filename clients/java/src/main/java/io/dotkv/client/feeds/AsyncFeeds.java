@@ -40,7 +40,11 @@ public final class AsyncFeeds<K, V> {
 
     /** See {@link Feeds#history}. */
     public CompletionStage<AsyncWatch<K, V>> history(K key) {
-        return watch(WatchOptions.key(keys.encode(key)).events().fromBeginning().untilCaughtUp());
+        return watch(WatchOptions.key(keys.encode(key))
+                .events()
+                .elements()
+                .fromBeginning()
+                .untilCaughtUp());
     }
 
     /** See {@link Feeds#readAt}. */

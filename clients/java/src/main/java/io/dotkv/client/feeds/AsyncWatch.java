@@ -122,7 +122,17 @@ public final class AsyncWatch<K, V> implements AutoCloseable {
                 unlessEmpty(change.getId()),
                 ContentMessages.decode(change.getContent(), values),
                 StrictEntries.decode(change.getEntriesList(), values),
-                change.hasTime() ? Optional.of(Times.instant(change.getTime())) : Optional.empty());
+                change.hasTime() ? Optional.of(Times.instant(change.getTime())) : Optional.empty(),
+                change.hasElement() ? Optional.of(decode(change.getElement())) : Optional.empty());
+    }
+
+    private static ChangedElement decode(io.dotkv.proto.feed.v1.ChangedElement element) {
+        return new ChangedElement(
+                ContentMessages.type(element.getType()),
+                Messages.bytes(element.getId()),
+                element.hasName() || element.hasRawName()
+                        ? Optional.of(Messages.bytes(element.getNameBytes().concat(element.getRawName())))
+                        : Optional.empty());
     }
 
     private static Optional<String> unlessEmpty(String text) {

@@ -15,6 +15,15 @@ public enum ChangeKind {
      * partition; a snapshot of it follows. With events: what is left of its history follows.
      */
     RESYNC,
+    /** An element of a large collection was added or changed. The contents have only this element. */
+    ELEMENT_WRITTEN,
+    /**
+     * An element of a large collection is gone. All of them are gone without this when a change of the key does not
+     * name their collection as {@linkplain io.dotkv.client.data.Content#large large}.
+     */
+    ELEMENT_REMOVED,
+    /** Only among events: a write has replaced a large collection by another. All its earlier elements are gone. */
+    ELEMENTS_CLEARED,
     /** A kind that only a newer version knows. */
     UNKNOWN;
 
@@ -24,6 +33,9 @@ public enum ChangeKind {
             case DELETED -> DELETED;
             case EXPIRED -> EXPIRED;
             case RESYNC -> RESYNC;
+            case ELEMENTS_CLEARED -> ELEMENTS_CLEARED;
+            case ELEMENT_WRITTEN -> ELEMENT_WRITTEN;
+            case ELEMENT_REMOVED -> ELEMENT_REMOVED;
             case KIND_UNSPECIFIED, UNRECOGNIZED -> UNKNOWN;
         };
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param content everything under an ordinary key; its plain values are in {@link Content#register}
  * @param entries all strict keys of the group that have a value
  * @param time when an event was written; empty for a state
+ * @param element for {@link ChangeKind#ELEMENT_WRITTEN} and {@link ChangeKind#ELEMENT_REMOVED}: which one
  */
 public record KeyChange<K, V>(
         ChangeKind kind,
@@ -25,4 +26,5 @@ public record KeyChange<K, V>(
         Optional<String> id,
         Content<V> content,
         List<StrictEntry<V>> entries,
-        Optional<Instant> time) {}
+        Optional<Instant> time,
+        Optional<ChangedElement> element) {}

@@ -53,6 +53,14 @@ public final class WatchOptions {
         return with(request.toBuilder().setStrict(true));
     }
 
+    /**
+     * Also delivers the changes of single elements of large collections. Without it, a change of such a collection is
+     * only a change of its key, whose content {@linkplain io.dotkv.client.data.Content#large names} it.
+     */
+    public WatchOptions elements() {
+        return with(request.toBuilder().setElements(true));
+    }
+
     /** Every write, from the history. Those of one writer in one partition are in order and without gaps. */
     public WatchOptions events() {
         return with(request.toBuilder().setMode(Mode.EVENTS));

@@ -23,6 +23,15 @@ public final class ContentMessages {
     public static <V> Content<V> decode(io.dotkv.proto.replication.v1.Content content, Codec<V> codec) {
         Map<String, Content<V>> map = new LinkedHashMap<>();
         content.getMap().getFieldsMap().forEach((name, field) -> map.put(name, decode(field, codec)));
+        Map<Bytes, Content<V>> rawMap = new LinkedHashMap<>();
+        content.getMap()
+                .getRawFieldsList()
+                .forEach(field -> rawMap.put(Messages.bytes(field.getName()), decode(field.getContent(), codec)));
+        Map<V, Double> sortedSet = new LinkedHashMap<>();
+        content.getSortedSet()
+                .getElementsList()
+                .forEach(each -> sortedSet.put(
+                        Messages.decode(codec, each.getValueBytes().concat(each.getRawValue())), each.getScore()));
         return new Content<>(
                 typesIn(content),
                 content.getRegister().getValuesList().stream()
@@ -35,6 +44,15 @@ public final class ContentMessages {
                 Collections.unmodifiableMap(map),
                 content.getExpiriesList().stream()
                         .map(expiry -> decode(expiry, codec))
+                        .toList(),
+                Collections.unmodifiableMap(rawMap),
+                Collections.unmodifiableMap(sortedSet),
+                content.getList().getValuesList().stream()
+                        .map(value -> decode(value, codec))
+                        .toList(),
+                Collections.unmodifiableSet(new LinkedHashSet<>(types(content.getLargeList()))),
+                content.getList().getPositionsList().stream()
+                        .map(Messages::bytes)
                         .toList());
     }
 
@@ -49,6 +67,8 @@ public final class ContentMessages {
             case FLAG -> content.hasFlag();
             case DISABLE_WINS_FLAG -> content.hasDisableWinsFlag();
             case MAP -> content.hasMap();
+            case SORTED_SET -> content.hasSortedSet();
+            case LIST -> content.hasList();
             case UNKNOWN -> false;
         });
         return Collections.unmodifiableSet(types);
@@ -81,7 +101,7 @@ public final class ContentMessages {
                 : types.stream().map(ContentMessages::type).toList();
     }
 
-    private static DataType type(io.dotkv.proto.replication.v1.DataType type) {
+    public static DataType type(io.dotkv.proto.replication.v1.DataType type) {
         return switch (type) {
             case REGISTER -> DataType.REGISTER;
             case LAST_WRITE -> DataType.LAST_WRITE;
@@ -91,6 +111,8 @@ public final class ContentMessages {
             case FLAG -> DataType.FLAG;
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
+            case SORTED_SET -> DataType.SORTED_SET;
+            case LIST -> DataType.LIST;
             case DATA_TYPE_UNSPECIFIED, UNRECOGNIZED -> DataType.UNKNOWN;
         };
     }

@@ -36,12 +36,20 @@ public record KeySettings<K, V>(Codec<K> keys, Codec<V> values, Consistency cons
 
     /** The read of everything under a key. */
     public Call<ReadRequest, ReadResponse> read(ByteString key) {
-        ReadRequest request = ReadRequest.newBuilder()
-                .setRawKey(key)
+        return read(key, ReadRequest.newBuilder());
+    }
+
+    private Call<ReadRequest, ReadResponse> read(ByteString key, ReadRequest.Builder paging) {
+        ReadRequest request = paging.setRawKey(key)
                 .setConsistency(level())
                 .setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES)
                 .build();
         return Call.read(ReplicationServiceGrpc.getReadMethod(), request).about(key);
+    }
+
+    /** The read of one page of it; the first for an empty token. */
+    public Call<ReadRequest, ReadResponse> readPage(ByteString key, String token) {
+        return read(key, ReadRequest.newBuilder().setPaged(true).setPageToken(token));
     }
 
     /** The id that the user gave a write, or else a new one. */

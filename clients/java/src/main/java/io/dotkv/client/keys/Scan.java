@@ -13,12 +13,20 @@ import io.dotkv.proto.replication.v1.ScanRequest;
  * <pre>{@code Scan.prefix("day:").from("day:2").reversed()}</pre>
  */
 public final class Scan {
-    private static final Scan ALL = new Scan(ScanRequest.newBuilder().setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES));
+    private static final Scan ALL =
+            new Scan(ScanRequest.newBuilder().setMaxAnswerBytes(Channels.MAX_ANSWER_BYTES), true);
 
     final ScanRequest template;
 
-    private Scan(ScanRequest.Builder template) {
+    final boolean readsLargeCollections;
+
+    private Scan(ScanRequest.Builder template, boolean readsLargeCollections) {
         this.template = template.build();
+        this.readsLargeCollections = readsLargeCollections;
+    }
+
+    private Scan with(ScanRequest.Builder changed) {
+        return new Scan(changed, readsLargeCollections);
     }
 
     /** All keys of the cluster. */
@@ -33,7 +41,7 @@ public final class Scan {
 
     /** The keys that begin with these bytes. */
     public static Scan prefix(Bytes prefix) {
-        return prefix.isEmpty() ? ALL : new Scan(ALL.template.toBuilder().setRawPrefix(Messages.of(prefix)));
+        return prefix.isEmpty() ? ALL : ALL.with(ALL.template.toBuilder().setRawPrefix(Messages.of(prefix)));
     }
 
     /** Only this key and larger ones, in either direction. */
@@ -43,7 +51,7 @@ public final class Scan {
 
     /** Only this key and larger ones, in either direction. */
     public Scan from(Bytes lowest) {
-        return new Scan(template.toBuilder().setRawStart(Messages.of(lowest)));
+        return with(template.toBuilder().setRawStart(Messages.of(lowest)));
     }
 
     /** Only keys below this one, in either direction. */
@@ -53,17 +61,17 @@ public final class Scan {
 
     /** Only keys below this one, in either direction. */
     public Scan to(Bytes end) {
-        return new Scan(template.toBuilder().setRawEnd(Messages.of(end)));
+        return with(template.toBuilder().setRawEnd(Messages.of(end)));
     }
 
     /** The same keys in the opposite order. */
     public Scan reversed() {
-        return new Scan(template.toBuilder().setReverse(!template.getReverse()));
+        return with(template.toBuilder().setReverse(!template.getReverse()));
     }
 
     /** At most so many keys in a page, from 1 to 10,000. Default: 1,000. */
     public Scan withPageSize(int keys) {
-        return new Scan(template.toBuilder().setPageSize(positive(keys)));
+        return with(template.toBuilder().setPageSize(positive(keys)));
     }
 
     /**
@@ -71,12 +79,20 @@ public final class Scan {
      * and the most: 64 MiB. Nodes end a page at about 1 MiB anyway, unless one key is larger.
      */
     public Scan withMaxPageBytes(int bytes) {
-        return new Scan(template.toBuilder().setMaxAnswerBytes(positive(bytes)));
+        return with(template.toBuilder().setMaxAnswerBytes(positive(bytes)));
+    }
+
+    /**
+     * Contents only {@linkplain io.dotkv.client.data.Content#large name} large collections. Default: these are read,
+     * and one of more than 10,000 elements fails the scan.
+     */
+    public Scan withoutLargeCollections() {
+        return new Scan(template.toBuilder(), false);
     }
 
     /** Continues after the page that had this {@link Page#nextToken}. Prefix, bounds and order must be the same. */
     public Scan after(String token) {
-        return new Scan(template.toBuilder().setPageToken(token));
+        return with(template.toBuilder().setPageToken(token));
     }
 
     private static int positive(int size) {

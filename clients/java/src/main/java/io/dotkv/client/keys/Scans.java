@@ -43,14 +43,16 @@ record Scans<K, V>(Caller caller, KeySettings<K, V> settings) {
             Iterator<Entry> entries = page.getEntriesList().iterator();
             List<ContentEntry<K, V>> items = new ArrayList<>();
             return AsyncLoop.repeat(
-                    () -> entries.hasNext() ? add(entries.next(), items) : CompletableFuture.completedFuture(false),
+                    () -> entries.hasNext()
+                            ? add(scan, entries.next(), items)
+                            : CompletableFuture.completedFuture(false),
                     () -> Pages.of(List.copyOf(items), page.getNextPageToken()));
         });
     }
 
     /** A key that was deleted since its page was read is not added. */
-    private CompletableFuture<Boolean> add(Entry entry, List<ContentEntry<K, V>> items) {
-        return Stages.map(content(entry), content -> {
+    private CompletableFuture<Boolean> add(Scan scan, Entry entry, List<ContentEntry<K, V>> items) {
+        return Stages.map(content(scan, entry), content -> {
             if (!content.isEmpty()) {
                 items.add(new ContentEntry<>(key(entry), content));
             }
@@ -58,13 +60,19 @@ record Scans<K, V>(Caller caller, KeySettings<K, V> settings) {
         });
     }
 
-    /** An entry has no content if that is too large for a page, or if the node is of an older version. */
-    private CompletableFuture<Content<V>> content(Entry entry) {
+    /**
+     * An entry has no content if that is too large for a page or has a large collection, or if the node is of an older
+     * version.
+     */
+    private CompletableFuture<Content<V>> content(Scan scan, Entry entry) {
         if (entry.hasContent()) {
             return CompletableFuture.completedFuture(ContentMessages.decode(entry.getContent(), settings.values()));
         } else if (entry.getTypesCount() > 0 || entry.getLeftOutCount() > 0) {
             return Stages.map(
-                    caller.call(settings.read(KeyAnswers.key(entry))),
+                    caller.call(
+                            scan.readsLargeCollections
+                                    ? settings.read(KeyAnswers.key(entry))
+                                    : settings.readPage(KeyAnswers.key(entry), "")),
                     answer -> ContentMessages.decode(answer.getContent(), settings.values()));
         }
         return CompletableFuture.completedFuture(

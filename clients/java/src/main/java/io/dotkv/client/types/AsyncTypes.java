@@ -8,11 +8,13 @@ import io.dotkv.client.internal.Channels;
 import io.dotkv.client.internal.ContentMessages;
 import io.dotkv.client.internal.KeySettings;
 import io.dotkv.client.internal.Stages;
+import io.dotkv.client.internal.Times;
 import io.dotkv.proto.replication.v1.CombineSetsRequest;
 import io.dotkv.proto.replication.v1.FieldChange;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.UpdateRequest;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -104,6 +106,16 @@ public final class AsyncTypes<K, V> {
                 answer -> new ReadResult<>(
                         ContentMessages.decode(answer.getContent(), settings.values()),
                         List.copyOf(answer.getAnsweredByList())));
+    }
+
+    /** As {@link Types#readPage}. */
+    public CompletionStage<ContentPage<V>> readPage(K key, Optional<String> after) {
+        return Stages.map(
+                caller.call(settings.readPage(settings.key(key), after.orElse(""))),
+                answer -> new ContentPage<>(
+                        ContentMessages.decode(answer.getContent(), settings.values()),
+                        answer.hasExpiresAt() ? Optional.of(Times.instant(answer.getExpiresAt())) : Optional.empty(),
+                        Optional.of(answer.getNextPageToken()).filter(token -> !token.isEmpty())));
     }
 
     /** As {@link Types#combine(SetOperation, List)}. */

@@ -7,6 +7,7 @@ import io.dotkv.client.internal.Blocking;
 import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.KeySettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -95,9 +96,21 @@ public final class Types<K, V> {
         return Blocking.await(async.update(key, changes, options));
     }
 
-    /** Everything under a key: its data types, and its plain values. */
+    /**
+     * Everything under a key: its data types, and its plain values. It is refused with the reason {@code
+     * ANSWER_TOO_LARGE} if the key has a large collection of more than 10,000 elements.
+     */
     public ReadResult<V> read(K key) {
         return Blocking.await(async.read(key));
+    }
+
+    /**
+     * The same for a key of any size, page by page. The pages do not form a snapshot.
+     *
+     * @param after the {@link ContentPage#nextToken} of the page before; empty for the first
+     */
+    public ContentPage<V> readPage(K key, Optional<String> after) {
+        return Blocking.await(async.readPage(key, after));
     }
 
     /**

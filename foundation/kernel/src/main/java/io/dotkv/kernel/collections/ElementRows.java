@@ -39,6 +39,32 @@ public record ElementRows(Key owner, Kind kind) {
         return key.bytes().length() <= MAX_OWNER_BYTES && !key.isReserved();
     }
 
+    /** What the keys of all rows of the collections of a key begin with. */
+    public static Bytes prefixOf(Key owner) {
+        return prefixOf(owner.bytes().length(), owner.bytes());
+    }
+
+    /** The same for all keys that have so many bytes and begin with these. */
+    public static Bytes prefixOf(int ownerBytes, Bytes ownerPrefix) {
+        return Bytes.wrap(ByteBuffer.allocate(OWNER_AT + ownerPrefix.length())
+                .put(PREFIX.array())
+                .putShort((short) ownerBytes)
+                .put(ownerPrefix.array())
+                .array());
+    }
+
+    /** The key of the collection of a control row, an element row or a {@link #prefixOf(Key) prefix}; else null. */
+    public static @Nullable Key ownerOf(Key row) {
+        byte[] bytes = row.bytes().array();
+        if (bytes.length <= OWNER_AT || !row.bytes().startsWith(PREFIX)) {
+            return null;
+        } else if (bytes.length == OWNER_AT + ByteBuffer.wrap(bytes).getChar(PREFIX.length())) {
+            return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, OWNER_AT, bytes.length)));
+        }
+        ElementRows rows = of(row);
+        return rows == null ? null : rows.owner;
+    }
+
     /** The collection of a control row or an element row; null for any other key. */
     public static @Nullable ElementRows of(Key row) {
         byte[] bytes = row.bytes().array();

@@ -2,14 +2,18 @@ package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -31,6 +35,9 @@ import java.util.TreeSet;
  * @param disableWinsFlag false when it is off; empty when it is on
  * @param fields of the map, ascending; each of them has something in it
  * @param expiries of the parts here that expire
+ * @param sortedSet the elements, in their order
+ * @param list the elements, in their order
+ * @param large the collections that have element rows, so that only some of their elements are here
  */
 public record Content(
         List<Bytes> values,
@@ -41,7 +48,10 @@ public record Content(
         Optional<Boolean> enableWinsFlag,
         Optional<Boolean> disableWinsFlag,
         SortedMap<Bytes, Content> fields,
-        List<Expiry> expiries) {
+        List<Expiry> expiries,
+        List<Element> sortedSet,
+        List<Element> list,
+        Set<DataType> large) {
     /**
      * When a part is gone.
      *
@@ -58,7 +68,9 @@ public record Content(
     public static Content of(List<Leaf> leaves) throws MalformedException {
         Gathered root = new Gathered();
         for (Leaf leaf : leaves) {
-            if (LargeCollections.headOf(leaf) != null) {
+            Kind head = LargeCollections.headOf(leaf);
+            if (head != null) {
+                root.large.add(ElementLeaves.typeOf(head));
                 continue;
             }
             LeafPath path = LeafPath.of(leaf.path());
@@ -71,12 +83,41 @@ public record Content(
         return root.content();
     }
 
+    /** The same as a part of a large collection. */
+    public Content asPartOf(DataType collection) {
+        return new Content(
+                values,
+                lastWrite,
+                counter,
+                addWinsSet,
+                removeWinsSet,
+                enableWinsFlag,
+                disableWinsFlag,
+                fields,
+                expiries,
+                sortedSet,
+                list,
+                Set.of(collection));
+    }
+
+    /** The large collections of a key with these leaves. */
+    public static List<DataType> largeIn(List<Leaf> leaves) {
+        return leaves.stream()
+                .map(LargeCollections::headOf)
+                .filter(Objects::nonNull)
+                .map(ElementLeaves::typeOf)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /**
      * The types that some of these leaves of a key are of, beside its plain value; those that are not known here are
      * left out. Costs a look at each leaf.
      */
     public static List<DataType> typesIn(List<Leaf> leaves) {
         Set<DataType> types = EnumSet.noneOf(DataType.class);
+        types.addAll(largeIn(leaves));
         for (Leaf leaf : leaves) {
             for (DataType type : DataType.values()) {
                 if (!leaf.path().isEmpty() && leaf.path().array()[0] == type.code()) {
@@ -96,7 +137,7 @@ public record Content(
     public List<DataType> types() {
         List<DataType> types = new ArrayList<>();
         for (DataType type : DataType.values()) {
-            if (has(type)) {
+            if (has(type) || large.contains(type)) {
                 types.add(type);
             }
         }
@@ -113,7 +154,8 @@ public record Content(
             case ENABLE_WINS_FLAG -> enableWinsFlag.isPresent();
             case DISABLE_WINS_FLAG -> disableWinsFlag.isPresent();
             case MAP -> !fields.isEmpty();
-            case SORTED_SET, LIST -> false;
+            case SORTED_SET -> !sortedSet.isEmpty();
+            case LIST -> !list.isEmpty();
         };
     }
 
@@ -124,14 +166,20 @@ public record Content(
         private final SortedSet<Bytes> addedUnlessRemoved = new TreeSet<>();
         private final SortedSet<Bytes> removed = new TreeSet<>();
         private final SortedMap<Bytes, Gathered> fields = new TreeMap<>();
+        private final Set<DataType> large = EnumSet.noneOf(DataType.class);
 
         /** By type, and by element or value: the latest expiry of its leaves. */
         private final Map<DataType, Map<Bytes, Long>> ends = new EnumMap<>(DataType.class);
 
         void add(LeafPath path, Leaf leaf) throws MalformedException {
-            ends.computeIfAbsent(path.place().type(), _ -> new LinkedHashMap<>())
+            DataType type = path.place().type();
+            boolean isOrdered = type == DataType.SORTED_SET || type == DataType.LIST;
+            if (isOrdered && !path.place().fields().isEmpty()) {
+                throw new MalformedException("a sorted set or a list inside a map");
+            }
+            ends.computeIfAbsent(type, _ -> new LinkedHashMap<>())
                     .merge(
-                            path.place().type() == DataType.REGISTER ? leaf.payload() : path.element(),
+                            type == DataType.REGISTER ? leaf.payload() : isOrdered ? Bytes.EMPTY : path.element(),
                             leaf.expiresMillis(),
                             (one, other) -> one == 0 || other == 0 ? 0 : Math.max(one, other));
             switch (path.place().type()) {
@@ -164,7 +212,20 @@ public record Content(
                     of(DataType.ENABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(true),
                     of(DataType.DISABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(false),
                     contents,
-                    expiries());
+                    expiries(),
+                    ordered(Kind.SORTED_SET),
+                    ordered(Kind.LIST),
+                    large);
+        }
+
+        private List<Element> ordered(Kind kind) {
+            List<Leaf> all = of(ElementLeaves.typeOf(kind));
+            return all.isEmpty()
+                    ? List.of()
+                    : ElementLeaves.byName(kind, all).values().stream()
+                            .map(some -> ElementLeaves.element(kind, some))
+                            .sorted(Comparator.comparing(Element::order))
+                            .toList();
         }
 
         private List<Expiry> expiries() {

@@ -1,7 +1,10 @@
 package io.dotkv.kernel.types;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
@@ -9,6 +12,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +66,19 @@ public final class LargeCollections {
     /** The same head without a clock, for another cluster. */
     public static Leaf withoutClock(Leaf head) {
         return new Leaf(head.dot(), head.path(), head.time(), encode(DotSet.EMPTY), head.expiresMillis());
+    }
+
+    /** The leaves of a control row, for a restore, which gives them their dots.  */
+    public static List<Leaf> control(DotSet cleared, long deadlineMillis, HybridTime time) {
+        Actor any = new Actor(1, 1);
+        List<Leaf> leaves = new ArrayList<>();
+        if (!cleared.isEmpty()) {
+            leaves.add(new Leaf(new Dot(any, 1), CLEAR_MARK, time, encode(cleared)));
+        }
+        if (deadlineMillis != 0) {
+            leaves.add(new Leaf(new Dot(any, 2), DEADLINE, time, Bytes.EMPTY, deadlineMillis));
+        }
+        return leaves;
     }
 
     public static List<Leaf> clearMarks(Row control) {

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,7 +36,10 @@ final class Definitions {
                 of(here, DataType.ENABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(true),
                 of(here, DataType.DISABLE_WINS_FLAG).isEmpty() ? Optional.empty() : Optional.of(false),
                 fields(events, depth),
-                List.of());
+                List.of(),
+                List.of(),
+                List.of(),
+                Set.of());
     }
 
     private static SortedMap<Bytes, Content> fields(List<Event> events, int depth) {

@@ -113,7 +113,7 @@ public final class OperationMetrics {
         return switch (operation) {
             case Operation.Write write -> time(write.verb(), write.level());
             case Operation.Read read -> time("get", read.level());
-            case Operation.ReadContent(Operation.Read read) -> time("read", read.level());
+            case Operation.ReadContent(Operation.Read read, var _) -> time("read", read.level());
             case Operation.Scan scan -> time("scan", scan.level());
             case RunCommands commands -> time("commands", commands.level());
             case LockOperation.Lock lock -> waitFor(lock);

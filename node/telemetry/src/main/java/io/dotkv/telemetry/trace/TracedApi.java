@@ -74,7 +74,8 @@ record TracedApi(NodeTracer tracer, SlowRequestLog slow, ClientApi next) impleme
         return switch (operation) {
             case RunCommands commands -> commands.level().name();
             case Operation.Coordinated onKeys -> onKeys.level().name();
-            case Operation.ReadContent(Operation.Read read) -> read.level().name();
+            case Operation.ReadContent(Operation.Read read, var _) ->
+                read.level().name();
             case BatchOperation.CombineSets sets
             when !sets.sets().isEmpty() -> levelOf(sets.parts().getFirst());
             default -> "";

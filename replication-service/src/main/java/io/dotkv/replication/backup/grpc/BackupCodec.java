@@ -66,7 +66,8 @@ final class BackupCodec {
                         .setTime(Timestamp.newBuilder()
                                 .setSeconds(Math.floorDiv(end.wallMillis(), 1000))
                                 .setNanos(Math.floorMod(end.wallMillis(), 1000) * 1_000_000))
-                        .setClock(AlgebraCodec.encode(end.clock())))
+                        .setClock(AlgebraCodec.encode(end.clock()))
+                        .setHasLargeCollections(end.hasLargeCollections()))
                 .build();
     }
 

@@ -107,7 +107,7 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
         try {
             List<KeyedRow> rows = check.isValid() ? BackupCodec.decode(request.getRowsList()) : List.of();
             restore = check.passed(new BackupOperation.RestoreRows(
-                    job, request.getClusterId(), request.getPartition(), rows, deadlineNanos));
+                    job, request.getClusterId(), request.getPartition(), rows, request.getLast(), deadlineNanos));
         } catch (MalformedException | IllegalArgumentException e) {
             restore = BackupCodec.invalid(e, Access.Role.ADMIN);
         }

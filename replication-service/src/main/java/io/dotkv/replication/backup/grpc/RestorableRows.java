@@ -7,8 +7,8 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.types.Content;
 import io.dotkv.proto.backup.v1.BackupRow;
+import io.dotkv.replication.backup.SavedRows;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Proposal;
@@ -45,10 +45,10 @@ public final class RestorableRows {
             if (message.getSerializedSize() > MAX_BYTES
                     || (message.getSerializedSize() > 2 * MAX_FIELDS && fieldsOf(message) > MAX_FIELDS)) {
                 return Optional.of("the key " + KeyText.of(keyed.key()) + ", which is too large for a request");
-            } else if (keyed.key().isReserved()) {
+            } else if (SavedRows.isGroup(keyed.key())) {
                 var _ = Proposal.newest(List.of(keyed.row()));
             } else {
-                var _ = Content.of(keyed.row().leaves());
+                SavedRows.check(keyed);
             }
             return Optional.empty();
         } catch (MalformedException | IllegalArgumentException e) {

@@ -5,7 +5,9 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.proto.feed.v1.Change;
+import io.dotkv.proto.feed.v1.ChangedElement;
 import io.dotkv.proto.feed.v1.Kind;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
@@ -70,7 +72,7 @@ final class WatchCodec {
                 yield FeedFilter.Mode.STATES;
             }
         };
-        return new FeedFilter(mode, prefix, isExact);
+        return new FeedFilter(mode, prefix, isExact, request.getElements());
     }
 
     static WatchResponse encode(WatchAnswer changes) {
@@ -85,6 +87,8 @@ final class WatchCodec {
             Change.Builder message = switch (change) {
                 case WatchAnswer.Resync _ -> Change.newBuilder().setKind(Kind.RESYNC);
                 case WatchAnswer.OfKey key -> encode(key);
+                case WatchAnswer.OfElement element -> encode(element);
+                case WatchAnswer.Cleared cleared -> encode(cleared);
                 case WatchAnswer.OfGroup group -> encode(group);
             };
             response.addChanges(message.setPartition(change.partition().number()));
@@ -102,6 +106,32 @@ final class WatchCodec {
             message.setKind(Kind.WRITTEN).setContent(ContentCodec.encode(change.content()));
         }
         return change.isExpiry() ? message.setKind(Kind.EXPIRED) : message;
+    }
+
+    private static Change.Builder encode(WatchAnswer.OfElement change) {
+        Change.Builder message = named(change.collection().owner().bytes(), change.partition(), change.dot())
+                .setKind(change.content().isPresent() ? Kind.ELEMENT_WRITTEN : Kind.ELEMENT_REMOVED);
+        if (change.wallMillis() != 0) {
+            message.setTime(AlgebraCodec.timestamp(change.wallMillis()));
+        }
+        change.content().map(ContentCodec::encode).ifPresent(message::setContent);
+        ChangedElement.Builder element = ChangedElement.newBuilder()
+                .setType(ContentCodec.encode(
+                        ElementLeaves.typeOf(change.collection().kind())))
+                .setId(AlgebraCodec.encode(change.id()));
+        return message.setElement(change.name()
+                .map(AlgebraCodec::encode)
+                .map(name -> name.isValidUtf8() ? element.setNameBytes(name) : element.setRawName(name))
+                .orElse(element));
+    }
+
+    private static Change.Builder encode(WatchAnswer.Cleared change) {
+        return named(change.collection().owner().bytes(), change.partition(), change.dot())
+                .setKind(Kind.ELEMENTS_CLEARED)
+                .setTime(AlgebraCodec.timestamp(change.wallMillis()))
+                .setElement(ChangedElement.newBuilder()
+                        .setType(ContentCodec.encode(
+                                ElementLeaves.typeOf(change.collection().kind()))));
     }
 
     private static Change.Builder encode(WatchAnswer.OfGroup change) {

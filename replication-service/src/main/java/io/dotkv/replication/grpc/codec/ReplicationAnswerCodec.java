@@ -41,8 +41,12 @@ public final class ReplicationAnswerCodec {
 
     /** The answer to a read, unless it is larger than the client takes. */
     public static ReadResponse read(Operation.Read read, KeyContent answered) throws FailureException {
-        ReadResponse response = ReadResponse.newBuilder()
-                .setPresence(answered.content().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
+        ReadResponse.Builder page = ReadResponse.newBuilder();
+        answered.next().ifPresent(page::setNextPageToken);
+        if (answered.expiresMillis() != 0) {
+            page.setExpiresAt(AlgebraCodec.timestamp(answered.expiresMillis()));
+        }
+        ReadResponse response = page.setPresence(answered.content().isEmpty() ? Presence.NOT_FOUND : Presence.FOUND)
                 .setContent(ContentCodec.encode(answered.content()))
                 .addAllAnsweredBy(names(answered.answeredBy()))
                 .build();
@@ -137,6 +141,7 @@ public final class ReplicationAnswerCodec {
             if (!request.getKeysOnly()) {
                 entry.setContext(each.context().text())
                         .addAllTypes(Lists.transform(each.types(), ContentCodec::encode))
+                        .addAllLarge(Lists.transform(each.large(), ContentCodec::encode))
                         .addAllLeftOut(Lists.transform(each.leftOut(), Dot::toString));
                 for (Leaf leaf : each.values()) {
                     entry.addValues(value(each.key(), leaf, form));

@@ -165,7 +165,8 @@ public final class ReplicationRequestCodec {
         Consistency level = check.level(request.getConsistency());
         Portion portion = new Portion(check.answerBytes(request.getMaxAnswerBytes()), Set.of());
         return check.passed(new Operation.ReadContent(
-                new Operation.Read(key, level, Optional.empty(), false, portion, deadlineNanos)));
+                new Operation.Read(key, level, Optional.empty(), false, portion, deadlineNanos),
+                Optional.of(request.getPageToken()).filter(token -> request.getPaged() || !token.isEmpty())));
     }
 
     public Operation<ScanPage> decode(ScanRequest request, long deadlineNanos) {

@@ -2,13 +2,21 @@ package io.dotkv.storage.api.feed;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.ElementRows;
 
 /**
  * Which changes a consumer wants.
  *
  * @param isExact whether the prefix is the only key
+ * @param hasElements whether the element rows of these keys are wanted too, and among events their control rows
  */
-public record FeedFilter(Mode mode, Bytes prefix, boolean isExact) {
+public record FeedFilter(Mode mode, Bytes prefix, boolean isExact, boolean hasElements) {
+
+    /** A filter without element rows. */
+    public FeedFilter(Mode mode, Bytes prefix, boolean isExact) {
+        this(mode, prefix, isExact, false);
+    }
+
     /** What is delivered, and in which order. */
     public enum Mode {
         /** The present state of each key that has changed. */
@@ -20,6 +28,10 @@ public record FeedFilter(Mode mode, Bytes prefix, boolean isExact) {
     }
 
     public boolean matches(Key key) {
+        ElementRows rows = hasElements ? ElementRows.of(key) : null;
+        if (rows != null) {
+            return (mode != Mode.STATES || !rows.isControl(key)) && matches(rows.owner());
+        }
         return isExact
                 ? key.bytes().equals(prefix)
                 : key.bytes().startsWith(prefix) && (!key.isReserved() || prefix.startsWith(Key.RESERVED));

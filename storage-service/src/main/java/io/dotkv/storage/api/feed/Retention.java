@@ -2,6 +2,7 @@ package io.dotkv.storage.api.feed;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.ElementRows;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,9 +17,18 @@ public record Retention(SortedMap<Bytes, Long> millis, long partitionBytes) {
     /** No key has a history. */
     public static final Retention NONE = new Retention(Collections.emptySortedMap(), 0);
 
-    /** For how many milliseconds the writes of a key are kept; 0 if they are not. */
+    /**
+     * For how many milliseconds the writes of a key are kept; 0 if they are not. The rows of a collection count as its
+     * key.
+     */
     public long of(Key key) {
-        return millis.isEmpty() || key.isReserved() ? 0 : of(key.bytes());
+        if (millis.isEmpty()) {
+            return 0;
+        } else if (!key.isReserved()) {
+            return of(key.bytes());
+        }
+        ElementRows rows = ElementRows.of(key);
+        return rows == null ? 0 : of(rows.owner().bytes());
     }
 
     private long of(Bytes key) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread, the shard's, while nothing is staged.
  */
 public final class HistorySweep {
-    private static final FeedFilter ALL = new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false);
+    private static final FeedFilter ALL = new FeedFilter(FeedFilter.Mode.EVENTS, Bytes.EMPTY, false, true);
     private static final int SEGMENTS = 8;
 
     /** A larger record counts as several, because a batch holds its rows in memory. */

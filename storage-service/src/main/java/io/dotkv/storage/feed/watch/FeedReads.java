@@ -53,7 +53,7 @@ public final class FeedReads {
             }
             try {
                 FeedPage page = isStates
-                        ? new StateReader(replica, engine, filter, budget).read(each.getValue())
+                        ? new StateReader(replica, engine, filter, budget, wallMillis).read(each.getValue())
                         : events(replica, engine, filter, budget, each.getValue(), wallMillis);
                 if (!replica.knowsNothing()) {
                     pages.add(page);

@@ -26,6 +26,7 @@ public final class FeedCodec {
         return GetChangesRequest.newBuilder()
                 .setPrefix(AlgebraCodec.encode(filter.prefix()))
                 .setExact(filter.isExact())
+                .setElements(filter.hasElements())
                 .setEvents(filter.mode() != FeedFilter.Mode.STATES)
                 .setCausal(filter.mode() == FeedFilter.Mode.CAUSAL_EVENTS)
                 .setPositions(AlgebraCodec.encode(FeedPosition.encode(request.positions())))
@@ -38,7 +39,8 @@ public final class FeedCodec {
                 new FeedFilter(
                         request.getEvents() ? events : FeedFilter.Mode.STATES,
                         StorageRequestCodec.partOfKey("prefix", request.getPrefix()),
-                        request.getExact()),
+                        request.getExact(),
+                        request.getElements()),
                 FeedPosition.decode(AlgebraCodec.decode(request.getPositions())));
     }
 

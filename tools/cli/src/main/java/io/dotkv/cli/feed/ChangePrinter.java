@@ -11,7 +11,9 @@ import io.dotkv.cli.format.StrictJson;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.feeds.ChangeBatch;
 import io.dotkv.client.feeds.ChangeKind;
+import io.dotkv.client.feeds.ChangedElement;
 import io.dotkv.client.feeds.KeyChange;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,7 +59,7 @@ record ChangePrinter(Console console, Output form, Optional<String> source) {
     }
 
     private static String kind(KeyChange<Bytes, Bytes> change) {
-        return change.kind().name().toLowerCase(Locale.ROOT);
+        return change.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static String line(KeyChange<Bytes, Bytes> change) {
@@ -70,12 +72,33 @@ record ChangePrinter(Console console, Output form, Optional<String> source) {
                 (label, value) -> line.append("  ")
                         .append(label.equals("value") ? "" : label + "=")
                         .append(DisplayText.line(value)));
+        if (change.element().isEmpty()) {
+            change.content().large().forEach(type -> line.append("  large=").append(ContentLines.name(type)));
+        } else if (change.kind() == ChangeKind.ELEMENT_REMOVED) {
+            line.append("  ").append(removed(change.element().get()));
+        } else if (change.kind() == ChangeKind.ELEMENTS_CLEARED) {
+            line.append("  ").append(ContentLines.name(change.element().get().type()));
+        }
         String group = change.key().flatMap(Bytes::text).orElse("");
         change.entries()
                 .forEach(entry -> line.append("  ")
                         .append(entry.key().equals(group) ? "" : DisplayText.line(entry.key()) + "=")
                         .append(DisplayText.line(entry.value())));
         return line.toString();
+    }
+
+    private static String removed(ChangedElement element) {
+        return ContentLines.name(element.type())
+                + element.name()
+                        .map(name -> "=" + DisplayText.line(name))
+                        .orElseGet(() ->
+                                " id=" + HexFormat.of().formatHex(element.id().toByteArray()));
+    }
+
+    private static Fields json(ChangedElement element) {
+        Fields fields = new Fields().with("type", element.type().name()).with("id", element.id());
+        element.name().ifPresent(name -> fields.bytes("name", "rawName", name));
+        return fields;
     }
 
     private static Fields json(KeyChange<Bytes, Bytes> change) {
@@ -89,7 +112,8 @@ record ChangePrinter(Console console, Output form, Optional<String> source) {
                                 .filter(content -> !content.isEmpty())
                                 .map(ContentJson::of))
                 .with("entries", change.entries().stream().map(StrictJson::of).toList())
-                .with("time", change.time());
+                .with("time", change.time())
+                .with("element", change.element().map(ChangePrinter::json));
     }
 
     /**

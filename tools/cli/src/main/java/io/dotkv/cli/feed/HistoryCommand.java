@@ -57,7 +57,7 @@ public final class HistoryCommand extends LookupCommand {
             if (at != null) {
                 return show(db.feeds(Codec.binary(), Codec.binary()).readAt(key.bytes(), at));
             }
-            WatchOptions all = WatchOptions.key(key.bytes()).events().fromBeginning();
+            WatchOptions all = WatchOptions.key(key.bytes()).events().elements().fromBeginning();
             int exitCode = new WatchNotices(console, true, options.timeout()).run(db, all, batch -> {
                 writes += batch.changes().size();
                 printer.print(batch);

@@ -167,7 +167,7 @@ public final class WatchCommand extends ConsoleCommand {
 
     private WatchOptions changes() {
         WatchOptions watch = key == null ? WatchOptions.prefix(prefix) : WatchOptions.key(writing.bytes(key));
-        watch = strict ? watch.strict() : watch;
+        watch = strict ? watch.strict() : watch.elements();
         watch = events ? watch.events() : watch;
         watch = causal ? watch.causalEvents() : watch;
         return since == null ? watch : watch.since(since);

@@ -3,6 +3,8 @@ package io.dotkv.cli.format;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,10 +50,43 @@ public enum ContentJson {
         if (content.has(DataType.MAP)) {
             Map<String, Fields> map = this == DUMP ? new TreeMap<>() : new LinkedHashMap<>();
             content.map().forEach((name, field) -> map.put(name, fields(field)));
-            json.with("map", new Fields().with("fields", shown(map, map.isEmpty())));
+            List<Fields> raw = new ArrayList<>();
+            content.rawMap()
+                    .forEach((name, field) ->
+                            raw.add(new Fields().with("name", name).with("content", fields(field))));
+            json.with(
+                    "map",
+                    new Fields().with("fields", shown(map, map.isEmpty())).with("rawFields", unlessEmpty(raw)));
         }
+        addOrdered(content, json);
         List<Fields> expiries = content.expiries().stream().map(this::expiry).toList();
         return json.with("expiries", shown(expiries, expiries.isEmpty()));
+    }
+
+    private void addOrdered(Content<Bytes> content, Fields json) {
+        if (content.has(DataType.SORTED_SET)) {
+            List<Fields> elements = new ArrayList<>();
+            content.sortedSet()
+                    .forEach((element, score) -> elements.add(
+                            value(element).with("score", Double.isFinite(score) ? score : score.toString())));
+            json.with("sortedSet", Map.of("elements", elements));
+        }
+        if (content.has(DataType.LIST)) {
+            json.with(
+                    "list",
+                    new Fields()
+                            .with(
+                                    "values",
+                                    content.list().stream()
+                                            .map(ContentJson::value)
+                                            .toList())
+                            .with("positions", unlessEmpty(this == DUMP ? List.of() : content.positions())));
+        }
+        json.with("large", unlessEmpty(this == DUMP ? List.of() : content.large()));
+    }
+
+    private static Optional<Object> unlessEmpty(Collection<?> items) {
+        return items.isEmpty() ? Optional.empty() : Optional.of(items);
     }
 
     public Fields set(Set<Bytes> elements) {

@@ -29,6 +29,14 @@ public final class ContentLines {
         }
         new TreeMap<>(content.map())
                 .forEach((name, field) -> each(field, within + DisplayText.line(Bytes.of(name)) + " ", row));
+        content.rawMap().forEach((name, field) -> each(field, within + DisplayText.line(name) + " ", row));
+        content.sortedSet().forEach((element, score) -> row.accept(within + "sorted-set " + text(score), element));
+        content.list().forEach(value -> row.accept(within + "list", value));
+    }
+
+    private static String text(double score) {
+        String text = Double.toString(score);
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
 
     /** The name of a type in commands. */

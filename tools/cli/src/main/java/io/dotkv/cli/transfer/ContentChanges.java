@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Of the key itself, only the types that are wanted are changed; a map that is wanted becomes equal as a whole.
  */
 final class ContentChanges {
+    static final int MAX_NAME_BYTES = 4096;
+
     private static final int MAX_STEPS = 256;
     private static final long MAX_BYTES = 1 << 20;
 
@@ -49,7 +51,24 @@ final class ContentChanges {
     /** The updates, in order; none when all is as it is to be. */
     static List<Update> of(Content<Bytes> present, Content<Bytes> wanted) {
         ContentChanges changes = new ContentChanges();
-        changes.add(List.of(), present, wanted);
+
+        changes.add(
+                List.of(),
+                Contents.forUpdates(present, Contents::isUpdatable),
+                Contents.forUpdates(wanted, Contents::isUpdatable));
+        changes.cut();
+        return changes.updates;
+    }
+
+    /** The updates that add some elements and replace some fields, whatever is there. */
+    static List<Update> adding(Content<Bytes> elements) {
+        ContentChanges changes = new ContentChanges();
+        elements.map()
+                .keySet()
+                .forEach(field -> changes.change(
+                        List.of(), field.length(), place -> place.map().remove(field)));
+        changes.cut();
+        changes.add(List.of(), Content.empty(), elements);
         changes.cut();
         return changes.updates;
     }

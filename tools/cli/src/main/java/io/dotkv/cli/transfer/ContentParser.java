@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,26 @@ final class ContentParser {
 
     /** By their numbers in the API, which count from 1. */
     private static final List<String> TYPES =
-            List.of("REGISTER LAST_WRITE COUNTER SET REMOVE_WINS_SET FLAG DISABLE_WINS_FLAG MAP".split(" ", -1));
+            List.of("REGISTER LAST_WRITE COUNTER SET REMOVE_WINS_SET FLAG DISABLE_WINS_FLAG MAP SORTED_SET LIST"
+                    .split(" ", -1));
+
+    private static final String IN_FIELD =
+            "counter set removeWinsSet flag disableWinsFlag register lastWrite map expiries";
+    private static final Pattern SCORE =
+            Pattern.compile("-?(Infinity|[0-9]{1,400}(\\.[0-9]{1,400})?([eE][-+]?[0-9]{1,4})?)");
 
     private ContentParser() {}
 
     static Content<Bytes> content(JsonElement json) throws BadLine {
-        Map<String, JsonElement> fields =
-                fields(json, "counter set removeWinsSet flag disableWinsFlag register lastWrite map expiries");
+        return content(fields(json, IN_FIELD + " sortedSet list"), "fields rawFields");
+    }
+
+    private static Content<Bytes> field(@Nullable JsonElement json) throws BadLine {
+        return content(fields(json, IN_FIELD), "fields");
+    }
+
+    private static Content<Bytes> content(Map<String, JsonElement> fields, String inMap) throws BadLine {
+        Map<String, JsonElement> map = fields(fields.get("map"), inMap);
         Set<DataType> types = EnumSet.allOf(DataType.class);
         types.removeIf(
                 type -> !fields.containsKey(CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, type.name())));
@@ -52,8 +66,37 @@ final class ContentParser {
                 number(fields(fields.get("counter"), "value").get("value"), "int64"),
                 set(fields.get("set")),
                 set(fields.get("removeWinsSet")),
-                map(fields(fields.get("map"), "fields").get("fields")),
-                list(fields, "expiries", ContentParser::expiry));
+                map(map.get("fields")),
+                list(fields, "expiries", ContentParser::expiry),
+                inOrder(list(map, "rawFields", ContentParser::rawField)),
+                inOrder(list(fields(fields.get("sortedSet"), "elements"), "elements", ContentParser::scored)),
+                list(fields(fields.get("list"), "values"), "values", ContentParser::value),
+                Set.of(),
+                List.of());
+    }
+
+    private static <T> Map<Bytes, T> inOrder(List<Map.Entry<Bytes, T>> entries) {
+        Map<Bytes, T> map = new LinkedHashMap<>();
+        entries.forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+        return map;
+    }
+
+    private static Map.Entry<Bytes, Content<Bytes>> rawField(JsonElement json) throws BadLine {
+        Map<String, JsonElement> fields = fields(json, "name content");
+        Bytes name = bytes(fields.get("name"));
+        if (name.text().isPresent()) {
+            throw malformed("the name of a raw field is text; put it into fields");
+        }
+        return Map.entry(name, field(fields.get("content")));
+    }
+
+    private static Map.Entry<Bytes, Double> scored(JsonElement json) throws BadLine {
+        Map<String, JsonElement> fields = fields(json, "value rawValue score");
+        JsonElement score = fields.remove("score");
+        if (score == null || !SCORE.matcher(text(score)).matches()) {
+            throw malformed("an element of a sorted set has a score such as 1.5 or \"Infinity\", not " + score);
+        }
+        return Map.entry(value(fields), Double.parseDouble(text(score)) + 0.0);
     }
 
     /** A flag stands in a content only when it is not in its initial state. */
@@ -67,7 +110,10 @@ final class ContentParser {
     }
 
     private static Bytes value(JsonElement json) throws BadLine {
-        Map<String, JsonElement> fields = fields(json, "value rawValue");
+        return value(fields(json, "value rawValue"));
+    }
+
+    private static Bytes value(Map<String, JsonElement> fields) throws BadLine {
         if (fields.size() > 1) {
             throw malformed("a value has both value and rawValue");
         }
@@ -86,7 +132,7 @@ final class ContentParser {
         Map<String, Content<Bytes>> map = new LinkedHashMap<>();
         if (json instanceof JsonObject fields) {
             for (var field : fields.entrySet()) {
-                map.put(JsonEntry.utf8(field.getKey()).toString(), content(field.getValue()));
+                map.put(JsonEntry.utf8(field.getKey()).toString(), field(field.getValue()));
             }
         } else if (json != null) {
             throw malformed("Expect a map object but found: " + json);
@@ -121,7 +167,7 @@ final class ContentParser {
         throw malformed("Invalid enum value: " + name + " for enum type: dotkv.replication.v1.DataType");
     }
 
-    private static Instant time(@Nullable JsonElement json) throws BadLine {
+    static Instant time(@Nullable JsonElement json) throws BadLine {
         try {
             Instant time = json == null ? Instant.EPOCH : Instant.parse(text(json));
             if (!time.isBefore(EARLIEST) && !time.isAfter(LATEST)) {
@@ -133,7 +179,7 @@ final class ContentParser {
         throw new BadLine("its expiresAt is not a time such as 2030-01-31T12:00:00Z");
     }
 
-    private static long number(@Nullable JsonElement json, String type) throws BadLine {
+    static long number(@Nullable JsonElement json, String type) throws BadLine {
         try {
             String text = json == null ? "0" : text(json);
             // Parsing takes quadratic time.

@@ -16,12 +16,14 @@ import io.dotkv.client.DotKv;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Content;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.Scan;
 import io.dotkv.client.strict.StrictScan;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Option;
         description = {
             "Writes every key with its content to standard output, in byte order of the keys, in the "
                     + "format that load reads.",
-            "jsonl holds everything: counters, sets, flags, maps and siblings.",
+            "jsonl holds everything: counters, sets, flags, maps, sorted sets, lists and siblings. A large collection takes several lines.",
             "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
                     + "tab in the key, a line break anywhere) is skipped, counted and reported.",
             "csv holds one plain value of each key, as text below the header key,value. Other types, siblings,"
@@ -73,9 +75,13 @@ public final class DumpCommand extends ConsoleCommand {
 
     private long entries;
     private long conflicts;
+    private Bytes lastConflict = Bytes.EMPTY;
     private long typed;
     private long unwritable;
     private long expiring;
+
+    /** How many elements of the present key were written. */
+    private long offset;
 
     @Option(
             names = "--format",
@@ -129,6 +135,7 @@ public final class DumpCommand extends ConsoleCommand {
         }
         try (DotKv db = options.open()) {
             PageCursor<DumpEntry> source = source(db);
+            LargeKeys large = local ? new LocalElements(localScan(db)) : new ClusterElements(db, level.level());
             for (boolean isFirst = true; source.hasNext(); isFirst = false) {
                 List<DumpEntry> page = source.next();
                 if (isFirst && format == FileFormat.CSV) {
@@ -136,7 +143,7 @@ public final class DumpCommand extends ConsoleCommand {
                 }
                 for (DumpEntry entry : page) {
                     entries++;
-                    write(entry);
+                    write(entry, large);
                 }
             }
             console.out().flush();
@@ -153,17 +160,44 @@ public final class DumpCommand extends ConsoleCommand {
             return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
                     .map(DumpEntry::of);
         } else if (local) {
-            return new PageCursor<>(new LocalScan(
-                    db, options.only("--local looks at one node"), Bytes.of(prefix.text()), pageSize)::page);
+            return new PageCursor<>(localScan(db)::page);
         }
         Keys<Bytes, Bytes> keys = db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
-        return PageCursor.of(Scan.prefix(prefix.text()).withPageSize(pageSize), Scan::after, keys::contentPage)
+        return PageCursor.of(
+                        Scan.prefix(prefix.text()).withPageSize(pageSize).withoutLargeCollections(),
+                        Scan::after,
+                        keys::contentPage)
                 .map(entry -> new DumpEntry(entry.key(), entry.content()));
+    }
+
+    private LocalScan localScan(DotKv db) {
+        return new LocalScan(db, options.only("--local looks at one node"), Bytes.of(prefix.text()), pageSize);
+    }
+
+    /** The elements of large collections go first, because their first line replaces the key. */
+    private void write(DumpEntry entry, LargeKeys large) throws IOException {
+        if (format != FileFormat.JSONL || entry.content().large().isEmpty()) {
+            write(entry);
+            return;
+        }
+        offset = 0;
+        large.read(entry.key(), (elements, expiresAt) -> {
+            DumpEntry part = new DumpEntry(entry.key(), elements, Optional.of(new DumpEntry.Part(offset, expiresAt)));
+            offset += part.elements();
+            if (part.elements() > 0) {
+                write(part);
+            }
+        });
+        Content<Bytes> rest = Contents.withoutLarge(entry.content());
+        if (!rest.isEmpty()) {
+            write(new DumpEntry(entry.key(), rest));
+        }
     }
 
     private void write(DumpEntry entry) throws IOException {
         boolean conflict = entry.hasSiblings();
-        conflicts += conflict ? 1 : 0;
+        conflicts += conflict && !entry.key().equals(lastConflict) ? 1 : 0;
+        lastConflict = conflict ? entry.key() : lastConflict;
         switch (format) {
             case JSONL -> line(conflict && siblings == Siblings.NEWEST ? entry.newest() : entry);
             case TSV, CSV -> {

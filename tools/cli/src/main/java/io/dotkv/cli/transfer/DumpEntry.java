@@ -17,8 +17,31 @@ import java.util.Set;
  * A key with its contents, as one line of a dump.
  *
  * @param content never empty; its register has the plain values
+ * @param part present if the content is some elements of a large collection
  */
-public record DumpEntry(Bytes key, Content<Bytes> content) {
+public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) {
+
+    /**
+     * Where some elements stand in their collection.
+     *
+     * @param offset how many elements of the key came before. Those of a list are first. With 0, the key is replaced
+     * @param expiresAt of the collection
+     */
+    public record Part(long offset, Optional<Instant> expiresAt) {}
+
+    public DumpEntry(Bytes key, Content<Bytes> content) {
+        this(key, content, Optional.empty());
+    }
+
+    /** The number of elements of its collections. */
+    long elements() {
+        return (long) content.set().size()
+                + content.map().size()
+                + content.rawMap().size()
+                + content.sortedSet().size()
+                + content.list().size();
+    }
+
     /** A key with one plain value and nothing else. */
     public static DumpEntry plain(Bytes key, Bytes value) {
         return new DumpEntry(key, Content.ofValues(List.of(value)));
@@ -71,7 +94,7 @@ public record DumpEntry(Bytes key, Content<Bytes> content) {
         return content.expiries().stream().anyMatch(expiry -> expiry.type() == DataType.REGISTER);
     }
 
-    /** Whether there are counters, sets, flags, registers or maps. */
+    /** Whether there are counters, flags, registers or collections. */
     public boolean hasTypes() {
         return content.types().size() > (content.has(DataType.REGISTER) ? 1 : 0);
     }
@@ -94,7 +117,7 @@ public record DumpEntry(Bytes key, Content<Bytes> content) {
 
     /** The same with the newest value alone of each register. */
     public DumpEntry newest() {
-        return new DumpEntry(key, newest(content));
+        return new DumpEntry(key, newest(content), part);
     }
 
     private static Content<Bytes> newest(Content<Bytes> content) {
@@ -108,6 +131,11 @@ public record DumpEntry(Bytes key, Content<Bytes> content) {
                 content.set(),
                 content.removeWinsSet(),
                 map,
-                content.expiries());
+                content.expiries(),
+                content.rawMap(),
+                content.sortedSet(),
+                content.list(),
+                content.large(),
+                content.positions());
     }
 }

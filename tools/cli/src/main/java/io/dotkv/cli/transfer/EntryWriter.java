@@ -5,8 +5,10 @@ import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.NotAppliedException;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
+import io.dotkv.client.collections.AsyncCollectionKeys;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Content;
 import io.dotkv.client.keys.AsyncKeys;
 import io.dotkv.client.keys.PutOptions;
 import io.dotkv.client.strict.AsyncStrict;
@@ -15,18 +17,23 @@ import io.dotkv.client.strict.StrictResult;
 import io.dotkv.client.types.AsyncTypes;
 import io.dotkv.client.types.UpdateOptions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
  * Makes the calls by which one entry is loaded, one after the other. The client routes and retries each of them.
  *
  * <p>One plain value is one put. Several are put with one context that covers what was there before, so that they stay
- * side by side; the oldest first, so that the order is kept. Data types are read, and what differs is changed.
+ * side by side; the oldest first, so that the order is kept. Data types are read, and what differs is changed. An
+ * entry for a type that is a large collection replaces the whole key.
  */
 final class EntryWriter {
     /** A write that fails after so long has run out of time, and was not refused. */
@@ -37,6 +44,8 @@ final class EntryWriter {
 
     private final AsyncTypes<Bytes, Bytes> types;
     private final AsyncStrict<Bytes> strict;
+    private final AsyncCollectionKeys<Bytes, Bytes> collections;
+    private final PartWriter parts;
 
     EntryWriter(DotKv db, Consistency level, Duration patience) {
         this.patience = patience;
@@ -48,19 +57,45 @@ final class EntryWriter {
         this.types =
                 db.types(Codec.binary(), Codec.binary()).withConsistency(level).async();
         this.strict = db.strict(Codec.binary()).async();
+        this.collections = db.collections(Codec.binary(), Codec.binary())
+                .withConsistency(level)
+                .async();
+        this.parts = new PartWriter(collections, this::update);
     }
 
     CompletionStage<?> write(DumpEntry entry) {
-        CompletionStage<?> values = switch (entry.plainValues().size()) {
+        if (entry.part().isPresent()) {
+            return parts.write(entry, entry.part().get());
+        }
+        return entry.hasTypes()
+                ? types.readPage(entry.key(), Optional.empty()).thenCompose(present -> change(entry, present.content()))
+                : putValues(entry);
+    }
+
+    /** The collections API goes first: it refuses a key that has only other types. */
+    private CompletionStage<?> change(DumpEntry entry, Content<Bytes> read) {
+        List<Supplier<CompletionStage<?>>> calls = new ArrayList<>();
+        boolean isReplaced = !Collections.disjoint(read.large(), entry.content().types());
+        Content<Bytes> present = isReplaced ? Content.empty() : read;
+        if (isReplaced) {
+            calls.add(() -> collections.delete(entry.key()));
+        }
+        CollectionWriter elements = new CollectionWriter(collections, entry.key());
+        elements.change(present, entry.content());
+        calls.addAll(elements.calls());
+        if (!entry.plainValues().isEmpty()) {
+            calls.add(() -> putValues(entry));
+        }
+        ContentChanges.of(present, entry.content()).forEach(each -> calls.add(() -> update(entry.key(), each)));
+        return inOrder(calls, Supplier::get);
+    }
+
+    private CompletionStage<?> putValues(DumpEntry entry) {
+        return switch (entry.plainValues().size()) {
             case 0 -> CompletableFuture.completedFuture(entry);
             case 1 -> put(entry, 0, PutOptions.DEFAULT);
             default -> putSiblings(entry);
         };
-        if (!entry.hasTypes()) {
-            return values;
-        }
-        return values.thenCompose(
-                _ -> asPart(changeTypes(entry), entry.plainValues().isEmpty()));
     }
 
     /** A strict key takes only a time to live. */
@@ -107,19 +142,14 @@ final class EntryWriter {
                 .thenCompose(_ -> keys.get(entry.key()).handle((_, _) -> entry));
     }
 
-    private CompletionStage<?> changeTypes(DumpEntry entry) {
-        return types.read(entry.key())
-                .thenCompose(present -> inOrder(
-                        ContentChanges.of(present.content(), entry.content()),
-                        update -> types.update(
-                                entry.key(),
-                                root -> update.changes().forEach(change -> change.accept(root)),
-                                update.expiresAt()
-                                        .map(UpdateOptions.DEFAULT::withExpiresAt)
-                                        .orElse(UpdateOptions.DEFAULT))));
+    private CompletionStage<?> update(Bytes key, ContentChanges.Update update) {
+        return types.update(
+                key,
+                root -> update.changes().forEach(change -> change.accept(root)),
+                update.expiresAt().map(UpdateOptions.DEFAULT::withExpiresAt).orElse(UpdateOptions.DEFAULT));
     }
 
-    private static <T> CompletionStage<?> inOrder(List<T> items, Function<T, CompletionStage<?>> call) {
+    static <T> CompletionStage<?> inOrder(List<T> items, Function<T, CompletionStage<?>> call) {
         CompletionStage<?> last = CompletableFuture.completedFuture(items);
         for (int index = 0; index < items.size(); index++) {
             T item = items.get(index);

@@ -11,11 +11,15 @@ import io.dotkv.cli.format.ContentJson;
 import io.dotkv.cli.format.Fields;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes one entry in JSON. It refuses invalid input with an explanation. Not thread-safe. */
@@ -26,10 +30,14 @@ final class JsonEntry {
     private @Nullable Bytes value;
     private @Nullable Content<Bytes> content;
 
+    private @Nullable Long offset;
+    private @Nullable Instant expiresAt;
+
     private JsonEntry() {}
 
     static String write(DumpEntry entry) {
         Fields line = new Fields().bytes("key", "rawKey", entry.key());
+        entry.part().ifPresent(part -> line.with("offset", part.offset()).with("expiresAt", part.expiresAt()));
         return Json.of(entry.onlyValue()
                 .map(value -> line.bytes("value", "rawValue", value))
                 .orElseGet(() -> line.with("content", ContentJson.DUMP.fields(entry.content()))));
@@ -60,9 +68,14 @@ final class JsonEntry {
                 case "value" -> value = once("value", value, utf8(text(name, reader)));
                 case "rawValue", "raw_value" -> value = once("value", value, base64(name, text(name, reader)));
                 case "content" -> content = once("content", content, content(reader));
+                case "offset" ->
+                    offset = once("offset", offset, ContentParser.number(JsonParser.parseReader(reader), "offset"));
+                case "expiresAt", "expires_at" ->
+                    expiresAt = once("expiresAt", expiresAt, ContentParser.time(JsonParser.parseReader(reader)));
                 default ->
                     throw new BadLine(
-                            "it has \"" + name + "\"; only key, rawKey, value, rawValue and content may stand in it");
+                            "it has \"" + name
+                                    + "\"; only key, rawKey, value, rawValue and content may stand in it, and offset and expiresAt with elements");
             }
         }
         reader.endObject();
@@ -79,7 +92,20 @@ final class JsonEntry {
             throw new BadLine(
                     value == null ? "it has no value, no rawValue and no content" : "it has a value and a content");
         }
-        return value == null ? new DumpEntry(key, Objects.requireNonNull(content)) : DumpEntry.plain(key, value);
+        DumpEntry entry =
+                value == null ? new DumpEntry(key, Objects.requireNonNull(content)) : DumpEntry.plain(key, value);
+        return offset == null && expiresAt == null ? entry : part(entry);
+    }
+
+    private DumpEntry part(DumpEntry entry) throws BadLine {
+        Set<DataType> types = entry.content().types();
+        if (offset == null || offset < 0 || types.size() != 1 || !CollectionWriter.TYPES.containsAll(types)) {
+            throw new BadLine(
+                    "offset and expiresAt are for a part of a large collection: an offset from 0, and one set, map,"
+                            + " sortedSet or list as its content. Other expiries stand in the content");
+        }
+        return new DumpEntry(
+                entry.key(), entry.content(), Optional.of(new DumpEntry.Part(offset, Optional.ofNullable(expiresAt))));
     }
 
     private static Content<Bytes> content(JsonReader reader) throws BadLine {

@@ -1,5 +1,6 @@
 package io.dotkv.cli.transfer;
 
+import io.dotkv.cli.format.PageCursor;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.storage.StoredRow;
 import io.dotkv.client.call.Endpoint;
@@ -11,9 +12,14 @@ import io.dotkv.client.data.DataType;
 import io.dotkv.client.data.Page;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,16 +40,32 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
                 rows.nextToken());
     }
 
-    private DumpEntry entry(StoredRow row) {
-        List<Leaf> leaves = row.leaves().stream()
-                .map(LocalScan::leaf)
-                .filter(leaf -> !leaf.isExpiredAt(System.currentTimeMillis()))
+    private DumpEntry entry(StoredRow stored) {
+        Row row = row(stored).liveAt(System.currentTimeMillis());
+        List<Leaf> small = row.leaves().stream()
+                .filter(leaf -> {
+                    Kind kind = ElementLeaves.kindOf(leaf);
+                    return kind == null || LargeCollections.heads(row, kind).isEmpty();
+                })
                 .toList();
+        return new DumpEntry(stored.key(), content(stored.key(), small));
+    }
+
+    /** The stored rows with another prefix, which can be reserved. */
+    PageCursor<StoredRow> rows(Bytes others, int rows) {
+        return new PageCursor<>(after -> db.admin().storage(node).page(others, rows, after));
+    }
+
+    static Row row(StoredRow stored) {
+        return new Row(stored.leaves().stream().map(LocalScan::leaf).toList(), DotSet.EMPTY);
+    }
+
+    Content<Bytes> content(Bytes key, List<Leaf> leaves) {
         try {
-            return new DumpEntry(row.key(), content(io.dotkv.kernel.types.Content.of(leaves)));
+            return content(io.dotkv.kernel.types.Content.of(leaves));
         } catch (MalformedException unknownType) {
             throw new RefusedException(
-                    "The key " + Format.lenient(row.key()) + " holds what this program cannot read: "
+                    "The key " + Format.lenient(key) + " holds what this program cannot read: "
                             + unknownType.getMessage(),
                     ErrorCode.FAILED_PRECONDITION,
                     "UNKNOWN_TYPE",
@@ -62,7 +84,14 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
 
     private static Content<Bytes> content(io.dotkv.kernel.types.Content stored) {
         Map<String, Content<Bytes>> map = new LinkedHashMap<>();
-        stored.fields().forEach((name, field) -> map.put(Format.lenient(bytes(name)), content(field)));
+        Map<Bytes, Content<Bytes>> rawMap = new LinkedHashMap<>();
+        stored.fields()
+                .forEach((name, field) -> bytes(name)
+                        .text()
+                        .ifPresentOrElse(
+                                text -> map.put(text, content(field)), () -> rawMap.put(bytes(name), content(field))));
+        Map<Bytes, Double> scores = new LinkedHashMap<>();
+        stored.sortedSet().forEach(element -> scores.put(bytes(element.name()), element.score()));
         return new Content<>(
                 stored.types().stream().map(LocalScan::type).collect(Collectors.toSet()),
                 stored.values().stream().map(LocalScan::bytes).toList(),
@@ -78,10 +107,15 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
                                 Optional.of(bytes(expiry.element())).filter(element -> !element.isEmpty()),
                                 expiry.position(),
                                 Instant.ofEpochMilli(expiry.millis())))
-                        .toList());
+                        .toList(),
+                rawMap,
+                scores,
+                stored.list().stream().map(element -> bytes(element.value())).toList(),
+                stored.large().stream().map(LocalScan::type).collect(Collectors.toSet()),
+                List.of());
     }
 
-    private static Bytes bytes(io.dotkv.kernel.Bytes bytes) {
+    static Bytes bytes(io.dotkv.kernel.Bytes bytes) {
         return Bytes.copyOf(bytes.array());
     }
 
@@ -95,7 +129,8 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
             case ENABLE_WINS_FLAG -> DataType.FLAG;
             case DISABLE_WINS_FLAG -> DataType.DISABLE_WINS_FLAG;
             case MAP -> DataType.MAP;
-            case SORTED_SET, LIST -> DataType.UNKNOWN;
+            case SORTED_SET -> DataType.SORTED_SET;
+            case LIST -> DataType.LIST;
         };
     }
 }

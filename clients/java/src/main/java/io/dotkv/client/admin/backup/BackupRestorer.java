@@ -32,6 +32,9 @@ final class BackupRestorer {
     private static final int BATCH_ROWS = 256;
     private static final int BATCH_BYTES = 1 << 20;
 
+    /** What the rows of large collections begin with. Two bytes of length and their key follow. */
+    private static final ByteString ELEMENTS = StrictRows.RESERVED.concat(ByteString.copyFromUtf8("e"));
+
     private final BackupTransfer calls;
     private final BackupChain chain;
     private final RestoreOptions options;
@@ -129,6 +132,10 @@ final class BackupRestorer {
 
     /** The node selects among the keys inside a group of strict keys. */
     private boolean isSelected(ByteString key) {
+        int ownerAt = ELEMENTS.size() + Short.BYTES;
+        if (key.size() > ownerAt && key.startsWith(ELEMENTS)) {
+            return key.substring(ownerAt).startsWith(spec.getPrefixBytes());
+        }
         return key.startsWith(spec.getPrefixBytes()) || key.startsWith(StrictRows.RESERVED);
     }
 
@@ -162,7 +169,7 @@ final class BackupRestorer {
             }
         }
         if (batch.getRowsCount() > 0) {
-            send(batch.build());
+            send(batch.setLast(true).build());
         }
         return skipped;
     }

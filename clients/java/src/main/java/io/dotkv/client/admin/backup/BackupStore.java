@@ -26,6 +26,10 @@ import java.util.stream.Stream;
  */
 public final class BackupStore {
     static final int FORMAT = 1;
+
+    /** Of a backup with large collections, whose rows a program that knows only the first would misread. */
+    static final int FORMAT_OF_COLLECTIONS = 2;
+
     static final String MANIFEST = "manifest.json";
     static final String CHECKSUM = "manifest.sha256";
     private static final int MAX_MANIFEST_BYTES = 64 << 20;
@@ -141,7 +145,7 @@ public final class BackupStore {
         } catch (InvalidProtocolBufferException e) {
             throw damaged(number, MANIFEST, "it cannot be decoded");
         }
-        if (manifest.getFormat() != FORMAT) {
+        if (manifest.getFormat() != FORMAT && manifest.getFormat() != FORMAT_OF_COLLECTIONS) {
             throw new BackupException("backup " + number + " has format " + manifest.getFormat()
                     + ". Use the version of DotKV that wrote it.");
         } else if (manifest.getPartitionsCount() != manifest.getSource().getPartitions()) {

@@ -124,6 +124,10 @@ final class BackupWriter {
         SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
         manifest.addAllPartitions(calls.forEach(
                 source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
+        if (manifest.getPartitionsList().stream()
+                .anyMatch(each -> each.getSnapshot().getHasLargeCollections())) {
+            manifest.setFormat(BackupStore.FORMAT_OF_COLLECTIONS);
+        }
         policy().ifPresent(manifest::setPolicy);
         String json = json(manifest.setFinished(Timestamps.now()));
         PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));

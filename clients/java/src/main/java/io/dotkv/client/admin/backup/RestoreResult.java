@@ -4,7 +4,7 @@ import io.dotkv.client.admin.security.PolicyRestore;
 import java.util.Optional;
 
 /**
- * What a restore has done, in rows. A group of strict keys is one row.
+ * What a restore has done, in rows. A group of strict keys is one row, and so is an element of a large collection.
  *
  * @param equal those that were there already
  * @param kept those of which the cluster has other contents, which stay

@@ -1,0 +1,44 @@
+package io.dotkv.replication.backup;
+
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.types.Content;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+
+/** Tells the rows of a backup apart, and checks those of ordinary keys and their elements. */
+public final class SavedRows {
+
+    private SavedRows() {}
+
+    /** Whether it is the row of a group of strict keys, a sequence or a session. */
+    public static boolean isGroup(Key key) {
+        return key.isReserved() && ElementRows.ownerOf(key) == null;
+    }
+
+    /** Whether it is the row of a key that its elements follow. */
+    static boolean isOwner(Key key) {
+        return ElementRows.ownerOf(key) != null && ElementRows.of(key) == null;
+    }
+
+    /** Refuses a row that would fail the reads of its key, or that they would not find. */
+    public static void check(KeyedRow saved) throws MalformedException {
+        var _ = Content.of(saved.row().leaves());
+        ElementRows rows = ElementRows.of(saved.key());
+        if (rows == null) {
+            if (LargeCollections.hasHead(saved.row()) != isOwner(saved.key())) {
+                throw new MalformedException("the head of a large collection is missing or out of place");
+            }
+            return;
+        }
+        for (Leaf leaf : saved.row().leaves()) {
+            if (ElementLeaves.kindOf(leaf) != rows.kind()
+                    || !rows.element(ElementLeaves.nameOf(leaf)).equals(saved.key())) {
+                throw new MalformedException("a leaf is in the row of another element");
+            }
+        }
+    }
+}

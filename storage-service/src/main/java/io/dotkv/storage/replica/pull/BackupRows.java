@@ -1,0 +1,99 @@
+package io.dotkv.storage.replica.pull;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.LiveElements;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.PartitionStore;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the rows of a snapshot into those of a backup. One thread at a time.
+ *
+ * <p>A restore decides for a key as a whole, and reads a backup in the order of keys. So the row of a key with large
+ * collections is moved to {@link ElementRows#prefixOf}, directly before its elements. Control rows and dead elements
+ * are left out: their dots mean nothing in another cluster. The heads have no clock, and carry the deadlines.
+ */
+public final class BackupRows {
+
+    private final View view;
+    private final PartitionStore store;
+    private final long wallMillis;
+
+    /** Of the last element row or control row. */
+    private @Nullable ElementRows collection;
+
+    /** Null if the key has no head of that collection. */
+    private @Nullable LiveElements live;
+
+    public BackupRows(View view, PartitionStore store, long wallMillis) {
+        this.view = view;
+        this.store = store;
+        this.wallMillis = wallMillis;
+    }
+
+    /** What stands in the backup in place of the next stored row. */
+    public List<KeyedRow> of(Key key, Row row) throws DamagedRowException {
+        ElementRows rows = ElementRows.of(key);
+        if (rows == null) {
+            return !LargeCollections.hasHead(row) ? List.of(new KeyedRow(key, row)) : inPlace(key, saved(key, row));
+        }
+        List<KeyedRow> saved = new ArrayList<>(1);
+        if (!rows.equals(collection)) {
+            Row owner = saved(rows.owner(), store.row(view, rows.owner()));
+            if (LargeCollections.hasHead(owner)
+                    && (collection == null || !collection.owner().equals(rows.owner()))) {
+                saved.add(new KeyedRow(new Key(ElementRows.prefixOf(rows.owner())), owner));
+            }
+            collection = rows;
+            live = LargeCollections.heads(owner, rows.kind()).isEmpty() ? null : liveOf(rows);
+        }
+        Row element = live == null || rows.isControl(key) ? Row.EMPTY : live.in(row);
+        if (!element.leaves().isEmpty()) {
+            saved.add(new KeyedRow(key, element));
+        }
+        return saved;
+    }
+
+    private static List<KeyedRow> inPlace(Key key, Row owner) {
+        return LargeCollections.hasHead(owner) ? List.of() : List.of(new KeyedRow(key, owner));
+    }
+
+    /** The row of a key with the heads of only those collections that have rows and have not expired. */
+    private Row saved(Key key, Row owner) throws DamagedRowException {
+        List<Leaf> leaves = new ArrayList<>();
+        for (Leaf leaf : owner.leaves()) {
+            Kind kind = LargeCollections.headOf(leaf);
+            if (kind == null) {
+                leaves.add(leaf);
+            } else if (!leaf.isExpiredAt(wallMillis) && hasRows(new ElementRows(key, kind))) {
+                LiveElements elements = liveOf(new ElementRows(key, kind));
+                long millis = elements.deadlineMillis() == 0 ? leaf.expiresMillis() : elements.deadlineMillis();
+                if (!elements.isPastDeadline()) {
+                    leaves.add(LargeCollections.withoutClock(leaf.expiring(millis, null)));
+                }
+            }
+        }
+        return new Row(leaves, owner.context());
+    }
+
+    private boolean hasRows(ElementRows rows) {
+        try (Cursor any = store.rows(view, Bytes.EMPTY, rows.control().bytes())) {
+            return any.next();
+        }
+    }
+
+    private LiveElements liveOf(ElementRows rows) throws DamagedRowException {
+        return LiveElements.of(store.row(view, rows.control()), wallMillis);
+    }
+}
