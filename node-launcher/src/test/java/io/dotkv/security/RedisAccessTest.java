@@ -144,6 +144,17 @@ final class RedisAccessTest {
     }
 
     @Test
+    void aUserWithoutRolesRunsNoScript() throws Exception {
+        manage("user create idle");
+        try (RespClient client = connect()) {
+            client.call("AUTH", manage("token create idle"));
+
+            assertThat(client.text("EVAL", "return 1", 0)).startsWith("-NOPERM");
+            assertThat(client.text("SCRIPT", "LOAD", "return 1")).startsWith("-NOPERM");
+        }
+    }
+
+    @Test
     void aCertificateNeedsNoPasswordAndSeesOnlyItsOwnUserUntilItIsRevoked() throws Exception {
         manage("user create app");
         try (RespClient app = connect(root.issue("user/app", 7));

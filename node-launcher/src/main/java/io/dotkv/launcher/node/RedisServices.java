@@ -56,13 +56,9 @@ final class RedisServices {
                 ports.clock(),
                 ports.random(),
                 new DatabaseSettings(choice.level(), limits.defaultDeadline().toNanos(), limits.maxValueBytes()));
+        databases.room(new ByteBudget(settings.memory().commandBytes()));
         Sessions sessions = new Sessions(databases);
-        this.port = new RedisPort(
-                sessions,
-                api,
-                ports.security(),
-                new ByteBudget(settings.memory().commandBytes()),
-                server.unsentAnswers());
+        this.port = new RedisPort(sessions, api, ports.security(), databases.room(), server.unsentAnswers());
         NodeFacts facts = new NodeFacts(
                 settings.name().name(),
                 Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),

@@ -60,6 +60,18 @@ class LargeCollectionsTest {
     }
 
     @Test
+    void aKeyWithTwoTypesIsNotRenamed() {
+        try (RespClient redis = SharedNode.redis();
+                DotKv db = DotKv.connect(SharedNode.endpoint().toString())) {
+            redis.call("SET", "both", "text");
+            db.types().addElement("both", "member");
+
+            assertThat(redis.text("RENAME", "both", "other")).startsWith("-ERR the key holds several types");
+            assertThat(redis.text("GET", "both")).isEqualTo("text");
+        }
+    }
+
+    @Test
     void updatesAndDeletesReachElementRows() {
         Object[] add = Stream.concat(
                         Stream.of("SADD", "s"), IntStream.range(0, 100).boxed())

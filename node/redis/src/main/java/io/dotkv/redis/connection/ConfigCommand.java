@@ -14,6 +14,7 @@ import java.util.TreeMap;
 record ConfigCommand(List<ConfigParameter> parameters) {
 
     private static final int MAX_WORDS = 256;
+    private static final int MAX_PATTERN_BYTES = 1_024;
 
     Subcommands subcommands() {
         Subcommands all = new Subcommands("config");
@@ -28,6 +29,8 @@ record ConfigCommand(List<ConfigParameter> parameters) {
 
     /** Whether a name in lower case matches a pattern in any case. */
     static boolean matches(Bytes pattern, String name) {
+        CommandException.unless(
+                pattern.length() <= MAX_PATTERN_BYTES, "ERR a pattern has at most " + MAX_PATTERN_BYTES + " bytes");
         return Glob.matches(Bytes.utf8(Subcommands.text(pattern).toLowerCase(Locale.ROOT)), Bytes.utf8(name));
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Database 0: the ordinary keys, by {@link RunCommands}. */
@@ -19,6 +21,9 @@ final class AvailableDatabase implements Database {
 
     /** The most groups whose latches a program takes. With more it is not isolated. */
     static final int MAX_LATCHED_GROUPS = 256;
+
+    /** Well below the deadline of the writers that wait. */
+    private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Databases databases;
 
@@ -38,7 +43,14 @@ final class AvailableDatabase implements Database {
             return new DirectKeyspace(0, (some, origin) -> send(caller, some, 0, origin)).carryOut(caller, program);
         }
         HeldLatches latches = new HeldLatches(caller, (some, holder) -> send(caller, some, holder, null));
-        return new DirectKeyspace(0, (some, origin) -> send(caller, some, latches.holderOf(some), origin))
+        boolean isWriter = caller.mayWriteAny(scope.keys());
+        long endNanos = databases.clock().monotonicNanos() + READER_NANOS;
+        return new DirectKeyspace(0, (some, origin) -> {
+                    CommandException.unless(
+                            isWriter || databases.clock().monotonicNanos() - endNanos < 0,
+                            "ERR a user who may not write the keys holds them for at most 2 s");
+                    return send(caller, some, latches.holderOf(some), origin);
+                })
                 .carryOut(caller, keyspace -> latches.take(groups.values()).thenCompose(_ -> program.run(keyspace)))
                 .whenComplete((_, _) -> latches.release());
     }

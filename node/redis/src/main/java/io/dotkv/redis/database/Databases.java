@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
@@ -22,6 +23,7 @@ public final class Databases {
     private final DatabaseSettings settings;
     private final List<Database> all;
     private final List<ChangeListener> listeners = new ArrayList<>();
+    private ByteBudget room = new ByteBudget(Long.MAX_VALUE);
     private Arrivals arrivals = (_, _) -> null;
 
     /** Hears that a list or sorted set has got elements. Any thread. */
@@ -60,6 +62,16 @@ public final class Databases {
     /** The deadline of an operation that begins now. */
     public long deadlineNanos() {
         return clock.monotonicNanos() + settings.timeoutNanos();
+    }
+
+    /** The memory of running transactions and of intermediate results. */
+    public ByteBudget room() {
+        return room;
+    }
+
+    /** Takes that memory from a budget that others share. */
+    public void room(ByteBudget shared) {
+        room = shared;
     }
 
     public void listen(ChangeListener listener) {

@@ -82,6 +82,12 @@ public final class Requester {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
+    /** Whether it may write one of these keys. */
+    boolean mayWriteAny(List<Bytes> keys) {
+        Principal principal = Objects.requireNonNull(context).caller();
+        return keys.stream().anyMatch(key -> principal.has(Access.Role.WRITE.on(key)));
+    }
+
     /** Starts something that may throw, or end on any thread. The stage never fails. */
     public CompletionStage<Reply> guard(Supplier<CompletionStage<Reply>> start) {
         CompletableFuture<Reply> started;

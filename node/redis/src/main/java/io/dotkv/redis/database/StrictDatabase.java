@@ -86,7 +86,7 @@ final class StrictDatabase implements Database {
     private <T> CompletionStage<Result<T>> transact(
             Requester caller, Scope scope, Function<StrictRun, CompletionStage<T>> body) {
         Attempts<T> attempts = new Attempts<>(caller, body);
-        return scope.writes() && !scope.keys().isEmpty()
+        return scope.writes() && caller.mayWriteAny(scope.keys())
                 ? turns.inTurn(
                         KeySpace.groupOf(scope.keys().getFirst()), caller.scheduler(), () -> attempts.start(scope))
                 : attempts.start(scope);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class StrictRun implements Keyspace {
 
     private static final long MAX_BYTES = 32 << 20;
+    /** Commands run on an event loop. A pipeline gives it up after a hundredth of this. */
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Failure TOO_SLOW = new Failure(
+            Failure.Reason.DEADLINE, "Nothing was changed: the commands have computed for more than a second.");
     private static final Failure TOO_LARGE = new Failure(
             Failure.Reason.CHANGE_IMPOSSIBLE,
             "Nothing was changed: the script or transaction needs more than 32 MiB for its keys and commands.");
@@ -42,6 +48,7 @@ final class StrictRun implements Keyspace {
     private final List<Runnable> effects = new ArrayList<>();
     private long nowMillis;
     private long heldBytes;
+    private long computedNanos;
     private int reads;
     private Result.@Nullable Failed<?> failure;
     private @Nullable String origin;
@@ -116,7 +123,8 @@ final class StrictRun implements Keyspace {
     List<Executed> runFirst(List<Command> commands, @Nullable String name) {
         origin = name;
         List<Executed> all = new ArrayList<>();
-        for (long bytes = 0; all.size() < commands.size() && bytes < Group.MAX_BYTES; ) {
+        for (long bytes = 0;
+                all.size() < commands.size() && bytes < Group.MAX_BYTES && computedNanos < MAX_NANOS / 100; ) {
             all.add(execute(commands.get(all.size())));
             bytes += Reply.weightBytes(all.getLast().reply());
         }
@@ -130,8 +138,13 @@ final class StrictRun implements Keyspace {
         MemoryValue value =
                 Objects.requireNonNull(copies.get(command.key().bytes())).value();
         int lengthBefore = value.string().length();
+        long beganNanos = databases.clock().monotonicNanos();
         Executed executed = value.run(
                 command, nowMillis, caller.newId(), databases.settings().maxValueBytes());
+        computedNanos += databases.clock().monotonicNanos() - beganNanos;
+        if (computedNanos > MAX_NANOS) {
+            failure = new Result.NotApplied<>(TOO_SLOW);
+        }
         if (executed.effect() != Executed.Effect.NONE) {
             String name = origin;
             effects.add(() -> databases.executed(caller, 1, command, executed, name));

@@ -4,6 +4,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
@@ -75,13 +76,17 @@ final class AlgebraRequest {
                 (kind == Kind.SET ? "s" : "z") + operator.name().toLowerCase(Locale.ROOT) + use.suffix,
                 -2 - stores - (isCounted ? 1 : 0),
                 isCounted ? new KeyPositions(stores, stores, stores, 1 + stores) : KeyPositions.range(1, -1, 1),
-                (_, request, keyspace) ->
-                        new AlgebraRequest(kind, operator, use).run(request, request.after(stores), keyspace),
+                (session, request, keyspace) -> new AlgebraRequest(kind, operator, use)
+                        .run(
+                                request,
+                                request.after(stores),
+                                keyspace,
+                                session.databases().room()),
                 use == Use.STORE ? Flag.WRITE : Flag.READONLY);
     }
 
     /** As Valkey does, it checks the kinds of the keys before the options of sorted sets, and after those of sets. */
-    private CompletionStage<Reply> run(Request request, List<Bytes> words, Keyspace keyspace) {
+    private CompletionStage<Reply> run(Request request, List<Bytes> words, Keyspace keyspace, ByteBudget room) {
         boolean isCounted = kind == Kind.SORTED_SET || use == Use.CARD;
         sources = isCounted ? words.subList(1, 1 + countOf(request.name(), words)) : words;
         weights = sources.stream().mapToDouble(_ -> 1).toArray();
@@ -90,7 +95,7 @@ final class AlgebraRequest {
         return Described.all(sources, keyspace).thenCompose(all -> {
             all.forEach(each -> each.requireOneOf(Kind.SET, kind));
             readOptions(kind == Kind.SET ? List.of() : options);
-            return new SetAlgebra(this, keyspace, request.words().get(1)).run(all);
+            return new SetAlgebra(this, keyspace, request.words().get(1), room).run(all);
         });
     }
 

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.session.CommandSpec;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The commands that copy from one key to another. A move writes before it deletes, so a fault leaves both. */
 final class CopyCommands {
@@ -63,9 +65,26 @@ final class CopyCommands {
                     || (!replaces && both.getLast().kind() != null)) {
                 return ReplyParts.done(0);
             }
-            return copyAll(source, both.getLast().key(), keyspace)
+            return requireOneKind(source, keyspace)
+                    .thenCompose(_ -> copyAll(source, both.getLast().key(), keyspace))
                     .thenCompose(_ -> keyspace.require(Command.of("del", source.key())))
                     .thenApply(_ -> Reply.of(1));
+        });
+    }
+
+    /** Concurrent writes can leave several kinds. Only one is copied, and the delete would take all. */
+    private static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
+        List<Command> others = Stream.of(Kind.values())
+                .filter(kind -> kind != source.kind())
+                .map(kind -> Command.of(".describe", source.key(), Bytes.utf8(kind.name())))
+                .toList();
+        return keyspace.run(others).thenAccept(all -> {
+            for (Reply reply : all) {
+                if (!Errors.hasCode(reply, CommandException.WRONG_TYPE)) {
+                    Errors.orThrow(reply);
+                    throw new CommandException("ERR the key holds several types; move each by itself");
+                }
+            }
         });
     }
 

@@ -20,6 +20,7 @@ import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The commands that do the same to each of their keys. */
@@ -83,8 +84,21 @@ final class EachKeyCommands {
         List<Command> sets = sets(request, session.databases().settings().maxValueBytes());
         return session.caller()
                 .require(Access.Role.WRITE, PAIRS.in(request))
-                .thenCompose(_ -> keyspace.require(sets))
-                .thenApply(_ -> Reply.OK);
+                .thenCompose(_ -> keyspace.run(sets))
+                .thenApply(all -> {
+                    Optional<Reply> failed = all.stream()
+                            .filter(each -> each instanceof Reply.Failed)
+                            .findFirst();
+                    if (failed.orElse(null) instanceof Reply.Failed(String text)) {
+                        boolean mayBeApplied = all.stream()
+                                .anyMatch(each -> each.equals(Reply.OK) || Errors.hasCode(each, Errors.UNKNOWN));
+                        throw new CommandException(
+                                mayBeApplied && !text.startsWith(Errors.UNKNOWN)
+                                        ? Errors.UNKNOWN + " The command was applied in part. " + text
+                                        : text);
+                    }
+                    return Reply.OK;
+                });
     }
 
     private static CompletionStage<Reply> setIfAllAbsent(Session session, Request request, Keyspace keyspace) {

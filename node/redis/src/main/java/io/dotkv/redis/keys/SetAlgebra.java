@@ -3,9 +3,11 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.ReplyItems;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
@@ -35,13 +37,16 @@ final class SetAlgebra {
     private final Bytes target;
     private final @Nullable Destination destination;
     private final LinkedHashMap<Bytes, Double> held = new LinkedHashMap<>();
+    private final ByteBudget room;
     private long heldBytes;
+    private long takenBytes;
     private long count;
 
     private record Source(Described key, double weight) {}
 
     /** @param target the key for a result that is stored */
-    SetAlgebra(AlgebraRequest asked, Keyspace keyspace, Bytes target) {
+    SetAlgebra(AlgebraRequest asked, Keyspace keyspace, Bytes target, ByteBudget room) {
+        this.room = room;
         this.asked = asked;
         this.keyspace = keyspace;
         this.target = target;
@@ -67,7 +72,8 @@ final class SetAlgebra {
                                             .thenCompose(this::take))
                             .thenApply(_ -> read.hasNext());
                 })
-                .thenCompose(_ -> finish());
+                .thenCompose(_ -> finish())
+                .whenComplete((_, _) -> room.release(takenBytes));
     }
 
     private static SequencedMap<Bytes, Double> weighted(List<Element> page, Source source) {
@@ -112,6 +118,12 @@ final class SetAlgebra {
             heldBytes += held.containsKey(name) ? 0 : MEMBER_BYTES + name.length();
             held.merge(name, score, asked.aggregate::applyAsDouble);
         });
+        if (heldBytes > Math.max(takenBytes, ByteBudget.SMALL_BYTES)) {
+            CommandException.unless(
+                    room.tryTake(heldBytes - takenBytes, takenBytes),
+                    Errors.NOT_APPLIED + " The node has no room for the result. (OVERLOADED)");
+            takenBytes = heldBytes;
+        }
         if (heldBytes <= MAX_BYTES) {
             return CompletableFuture.completedFuture(true);
         } else if (destination == null || asked.sources.contains(target)) {

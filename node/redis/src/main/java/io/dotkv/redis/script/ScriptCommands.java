@@ -5,17 +5,21 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** {@code EVAL}, {@code EVALSHA}, their forms that only read, and {@code SCRIPT}. */
 public final class ScriptCommands {
@@ -66,7 +70,8 @@ public final class ScriptCommands {
         List<Bytes> words = request.words();
         int firstArgument = 3 + keyCount(words);
         boolean isReadOnly = script.isReadOnly() || request.name().endsWith("_ro");
-        return interpreters.run(
+        return interpret(
+                session,
                 script,
                 new Invocation(
                         words.subList(3, firstArgument),
@@ -75,6 +80,15 @@ public final class ScriptCommands {
                         call -> isReadOnly && writes(session, call)
                                 ? CompletableFuture.completedFuture(NO_WRITES)
                                 : session.call(keyspace, call)));
+    }
+
+    /** A script may name no key, so it passes the roles, quotas and the audit log by itself. */
+    private CompletionStage<Reply> interpret(Session session, LuaScript script, @Nullable Invocation invocation) {
+        Access.Role role =
+                session.context().caller().has(Access.Role.READ.anywhere()) ? Access.Role.READ : Access.Role.WRITE;
+        return session.execute(new Operation.Authorize(List.of(role.anywhere())))
+                .thenAccept(Errors::orThrow)
+                .thenCompose(_ -> interpreters.run(script, invocation));
     }
 
     private static int keyCount(List<Bytes> words) {
@@ -99,7 +113,7 @@ public final class ScriptCommands {
         List<Bytes> rest = request.words().subList(2, request.words().size());
         String user = userOf(session);
         if (action.equals("load") && rest.size() == 1) {
-            return load(user, LuaScript.of(rest.getFirst()));
+            return load(session, LuaScript.of(rest.getFirst()));
         }
         return CompletableFuture.completedFuture(
                 switch (action) {
@@ -112,8 +126,9 @@ public final class ScriptCommands {
                 });
     }
 
-    private CompletionStage<Reply> load(String user, LuaScript script) {
-        return interpreters.run(script, null).thenApply(reply -> {
+    private CompletionStage<Reply> load(Session session, LuaScript script) {
+        String user = userOf(session);
+        return interpret(session, script, null).thenApply(reply -> {
             if (reply instanceof Reply.Failed) {
                 return reply;
             }

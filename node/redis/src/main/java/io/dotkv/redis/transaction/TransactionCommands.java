@@ -3,6 +3,7 @@ package io.dotkv.redis.transaction;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Database;
@@ -69,7 +70,15 @@ public final class TransactionCommands {
         CommandException.unless(
                 watched.canHoldIn(session.database()),
                 "EXECABORT Transaction discarded because a WATCH has failed, or was for the other database.");
-        List<Queued> all = queue.all();
+        ByteBudget room = session.databases().room();
+        long bytes = queue.sizeBytes();
+        room.add(bytes);
+        return session.caller()
+                .guard(() -> run(session, queue.all(), watched))
+                .whenComplete((_, _) -> room.release(bytes));
+    }
+
+    private static CompletionStage<Reply> run(Session session, List<Queued> all, WatchedKeys watched) {
         Scope scope = new Scope(
                 Stream.concat(
                                 watched.keys().stream().map(Key::bytes),
@@ -89,6 +98,7 @@ public final class TransactionCommands {
                 keyspace -> watched.areUnchanged(keyspace)
                         .thenCompose(holds -> holds
                                 ? inOrder(
+                                        session,
                                         keyspace,
                                         all,
                                         each -> session.runInside(keyspace, each.command(), each.request()))
@@ -102,6 +112,7 @@ public final class TransactionCommands {
                 session.caller(),
                 separable,
                 keyspace -> inOrder(
+                        session,
                         keyspace,
                         all,
                         each -> session.caller()
@@ -111,9 +122,9 @@ public final class TransactionCommands {
                                         own -> session.runInside(own, each.command(), each.request())))));
     }
 
-    /** Consecutive commands on one key go to the keyspace together. */
+    /** Consecutive commands on one key go to the keyspace together. Between steps, the loop serves others. */
     private static CompletionStage<Reply> inOrder(
-            Keyspace keyspace, List<Queued> all, Function<Queued, CompletionStage<Reply>> runOther) {
+            Session session, Keyspace keyspace, List<Queued> all, Function<Queued, CompletionStage<Reply>> runOther) {
         Replies replies = new Replies();
         return Requester.repeat(() -> {
                     List<Queued> rest = all.subList(replies.size(), all.size());
@@ -129,10 +140,12 @@ public final class TransactionCommands {
                     CompletionStage<List<Reply>> some = commands.isEmpty()
                             ? runOther.apply(rest.getFirst()).thenApply(List::of)
                             : keyspace.run(commands);
-                    return some.thenApply(more -> {
-                        more.forEach(replies::add);
-                        return true;
-                    });
+                    return some.thenApplyAsync(
+                            more -> {
+                                more.forEach(replies::add);
+                                return true;
+                            },
+                            session.scheduler()::execute);
                 })
                 .thenApply(_ -> Reply.array(replies.list()));
     }
