@@ -1,5 +1,6 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.commands.Reply;
 import static io.dotkv.redis.pubsub.EventLetters.GENERIC;
 import static io.dotkv.redis.pubsub.EventLetters.HASH;
 import static io.dotkv.redis.pubsub.EventLetters.LIST;
@@ -30,11 +31,12 @@ final class EventNames {
     private EventNames() {}
 
     /** @param origin the client's command, of which this one is a step */
-    static List<KeyEvent> of(Command command, Executed.Effect effect, String origin) {
-        boolean isDeleted = effect == Executed.Effect.DELETED;
+    static List<KeyEvent> of(Command command, Executed executed, String origin) {
+        boolean isDeleted = executed.effect() == Executed.Effect.DELETED;
         String verb = command.verb().name();
         List<Bytes> words = command.arguments();
-        if (origin.startsWith("flush")) {
+        // Database 0 writes a member again that is there already, so that it wins over a concurrent removal.
+        if (origin.startsWith("flush") || (verb.equals("sadd") && executed.reply().equals(Reply.of(0)))) {
             return List.of();
         }
         return switch (verb) {

@@ -22,7 +22,7 @@ public record KeyspaceEvents(Bus bus) implements ChangeListener, ConfigParameter
     @Override
     public void changed(int database, Command command, Executed executed, String origin) {
         if (EventLetters.areOn(bus.eventLetters())) {
-            EventNames.of(command, executed.effect(), origin)
+            EventNames.of(command, executed, origin)
                     .forEach(event -> publish(database, command.key().bytes(), event));
         }
     }
