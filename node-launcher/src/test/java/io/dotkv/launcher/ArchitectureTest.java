@@ -114,7 +114,7 @@ class ArchitectureTest {
             entry("engine.memory", "kernel storage engine.journal"),
             entry("engine.log", "kernel storage engine.journal engine.memory"),
             entry("client", "proto net"),
-            entry("cli", "kernel proto net wire tls client"),
+            entry("cli", "kernel commands proto net wire tls client"),
             entry("bench", "proto client cli"),
             entry("server", "kernel proto net wire tls"),
             entry("redis", "kernel commands proto net wire tls storage cluster replication server security"),

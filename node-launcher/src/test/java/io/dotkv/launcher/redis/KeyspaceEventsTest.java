@@ -1,14 +1,15 @@
 package io.dotkv.launcher.redis;
 
-import org.junit.jupiter.api.AfterEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,16 +32,24 @@ final class KeyspaceEventsTest {
     }
 
     private void choose(String letters) {
-        assertThat(admin.call("CONFIG", "SET", "notify-keyspace-events", letters)).isEqualTo("OK");
+        assertThat(admin.call("CONFIG", "SET", "notify-keyspace-events", letters))
+                .isEqualTo("OK");
     }
 
-    /** Runs commands, and returns the channels and messages that they cause. The listener must hear the channel that ends them. */
+    /**
+     * Runs commands, and returns the channels and messages that they cause. The listener must hear the channel that
+     * ends them.
+     */
     private List<String> eventsOf(String end, String... commands) {
         for (String command : commands) {
-            assertThat(writer.text((Object[]) command.split(" ", -1))).as(command).doesNotStartWith("-");
+            assertThat(writer.text((Object[]) command.split(" ", -1)))
+                    .as(command)
+                    .doesNotStartWith("-");
         }
         writer.call("PUBLISH", end, "end");
-        return Stream.generate(this::next).takeWhile(event -> !event.endsWith(" end")).toList();
+        return Stream.generate(this::next)
+                .takeWhile(event -> !event.endsWith(" end"))
+                .toList();
     }
 
     private String next() {

@@ -44,6 +44,7 @@ import io.dotkv.cli.strict.NextCommand;
 import io.dotkv.cli.strict.StrictCommand;
 import io.dotkv.cli.transfer.DumpCommand;
 import io.dotkv.cli.transfer.LoadCommand;
+import io.dotkv.cli.transfer.redis.ImportCommand;
 import io.dotkv.client.admin.backup.RowVerifier;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -90,6 +91,7 @@ public final class Commands implements IFactory {
             TokenCommand.class,
             LoadCommand.class,
             DumpCommand.class,
+            ImportCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             ScrubCommand.class,

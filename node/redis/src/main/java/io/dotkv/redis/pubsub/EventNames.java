@@ -1,6 +1,5 @@
 package io.dotkv.redis.pubsub;
 
-import io.dotkv.commands.Reply;
 import static io.dotkv.redis.pubsub.EventLetters.GENERIC;
 import static io.dotkv.redis.pubsub.EventLetters.HASH;
 import static io.dotkv.redis.pubsub.EventLetters.LIST;
@@ -11,6 +10,7 @@ import static io.dotkv.redis.pubsub.EventLetters.STRING;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import java.util.List;
 
@@ -36,7 +36,8 @@ final class EventNames {
         String verb = command.verb().name();
         List<Bytes> words = command.arguments();
         // Database 0 writes a member again that is there already, so that it wins over a concurrent removal.
-        if (origin.startsWith("flush") || (verb.equals("sadd") && executed.reply().equals(Reply.of(0)))) {
+        if (origin.startsWith("flush")
+                || (verb.equals("sadd") && executed.reply().equals(Reply.of(0)))) {
             return List.of();
         }
         return switch (verb) {

@@ -1,35 +1,36 @@
 package io.dotkv.redis.bus;
 
-import io.dotkv.cluster.api.Addresses;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import io.dotkv.kernel.Bytes;
-import java.util.concurrent.CompletableFuture;
-import io.dotkv.cluster.api.Health;
-import java.util.List;
-import io.dotkv.kernel.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.proto.bus.v1.Space;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.HandlerRegistry;
-import io.grpc.ServerMethodDefinition;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The bus of node a listens at that of node b, on one thread and on virtual time. */
 final class BusTest {
@@ -54,7 +55,8 @@ final class BusTest {
         server = InProcessServerBuilder.forName(address)
                 .fallbackHandlerRegistry(new HandlerRegistry() {
                     @Override
-                    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+                    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+                            String name, @Nullable String authority) {
                         return hasService ? b.service().bindService().getMethod(name) : null;
                     }
                 })
@@ -175,7 +177,8 @@ final class BusTest {
     void aSlowNodeHoldsPublishersUpAndLosesNothing() {
         var _ = subscribe(NEWS);
         isReading = false;
-        List<Bus.Published> taken = Stream.generate(() -> publish(LARGE)).limit(5).toList();
+        List<Bus.Published> taken =
+                Stream.generate(() -> publish(LARGE)).limit(5).toList();
         assertThat(taken.getLast().room()).isNotDone();
         assertThat(b.publish(NEWS, LARGE)).as("beyond the memory").isNull();
 

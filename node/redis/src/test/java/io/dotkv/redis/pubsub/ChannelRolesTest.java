@@ -1,42 +1,43 @@
 package io.dotkv.redis.pubsub;
 
-import io.dotkv.replication.api.Access;
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.Request;
 import io.dotkv.redis.bus.Bus;
 import io.dotkv.redis.bus.BusPorts;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.replication.api.ClientApi;
-import java.util.stream.Collectors;
-import io.dotkv.redis.session.CommandSpec;
-import java.util.concurrent.CompletionStage;
+import io.dotkv.redis.bus.Topic;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
-import io.dotkv.commands.Executed;
-import io.dotkv.replication.api.Failure;
-import java.util.stream.IntStream;
-import io.dotkv.kernel.Key;
-import java.util.List;
-import io.dotkv.kernel.NodeId;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.Principal;
-import io.dotkv.commands.Reply;
-import io.dotkv.replication.api.RequestContext;
-import io.dotkv.replication.api.Result;
-import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.redis.session.Sessions;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.dotkv.redis.bus.Topic;
-import io.dotkv.kernel.trace.TraceContext;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.dotkv.commands.Command;
-import io.dotkv.kernel.simulated.SimulatedTime;
-import io.dotkv.redis.Request;
+import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.Sessions;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** What users with roles for some keys see of channels and notifications. */
 final class ChannelRolesTest {
@@ -86,7 +87,8 @@ final class ChannelRolesTest {
         /** Sends commands, and returns all that has arrived since the last call. */
         List<String> call(String... lines) {
             for (String line : lines) {
-                session.submit(new Request(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList()));
+                session.submit(new Request(
+                        Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList()));
             }
             session.dispatch();
             time.runFor(1);
@@ -102,7 +104,8 @@ final class ChannelRolesTest {
 
         private static String shown(Reply reply) {
             return switch (reply) {
-                case Reply.Items items -> items.items().stream().map(Client::shown).collect(Collectors.joining(" "));
+                case Reply.Items items ->
+                    items.items().stream().map(Client::shown).collect(Collectors.joining(" "));
                 case Reply.Bulk(Bytes bytes) -> new String(bytes.array(), StandardCharsets.UTF_8);
                 case Reply.Int(long value) -> Long.toString(value);
                 case Reply.Failed(String text) -> text.substring(0, text.indexOf(' '));
@@ -136,7 +139,10 @@ final class ChannelRolesTest {
 
     private void set(String key) {
         events.changed(
-                0, Command.of("set", Key.of(key), Bytes.EMPTY), new Executed(Reply.OK, Executed.Effect.CHANGED, 1), "set");
+                0,
+                Command.of("set", Key.of(key), Bytes.EMPTY),
+                new Executed(Reply.OK, Executed.Effect.CHANGED, 1),
+                "set");
     }
 
     @Test

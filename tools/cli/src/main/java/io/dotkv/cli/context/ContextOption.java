@@ -37,6 +37,7 @@ public final class ContextOption {
             "strict expire",
             "strict batch",
             "load",
+            "import",
             "restore",
             "bench",
             "node-config set",

@@ -17,9 +17,12 @@ final class PrivateHistory extends DefaultHistory {
 
     private static final int LONGEST_LINE = 4096;
 
-    /** Words that stand beside secrets, and runs of characters as long as those of a token, a JWT or a key. */
+    /**
+     * Words that stand beside secrets, URLs with a login, and runs of characters as long as those of a token, a JWT or
+     * a key.
+     */
     private static final Pattern SECRET =
-            Pattern.compile("(?i)passw|secret|token(?!-file)|credential|api.?key|private.?key|[\\w+=-]{40}");
+            Pattern.compile("(?i)passw|secret|token(?!-file)|credential|api.?key|private.?key|://.*@|[\\w+=-]{40}");
 
     /** The file, which is made if it is missing; nothing where none can be written. */
     static Optional<Path> file(Console console) {
