@@ -1,12 +1,14 @@
 package io.dotkv.replication.command;
 
 import io.dotkv.commands.Command;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.Room;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +53,18 @@ final class CommandRoute {
     boolean mayRunAt(NodeId node, Command command) {
         return doubtful == 0
                 || node.equals(doubted)
-                || !BY_POSITION.contains(command.verb().name());
+                || !(BY_POSITION.contains(command.verb().name()) || addsToScore(command));
+    }
+
+    /** Replicas give back a second attempt of an increment of an integer, but not of a score. */
+    private static boolean addsToScore(Command command) {
+        String verb = command.verb().name();
+        return verb.equals("zincrby")
+                || (verb.equals("zadd") && command.arguments().stream().anyMatch(CommandRoute::isIncr));
+    }
+
+    private static boolean isIncr(Bytes word) {
+        return word.length() == 4 && new String(word.array(), StandardCharsets.ISO_8859_1).equalsIgnoreCase("incr");
     }
 
     /** Whether a replica is to run commands although it may lack elements: no other has done better. */

@@ -142,8 +142,9 @@ public final class CommandRunner {
         return new NotServedException(Refusal.Reason.OVERLOADED, "the elements of the key are being counted again");
     }
 
+    /** The first attempt of another node is looked up too: its retry at another replica may have overtaken it. */
     private void requireUnknown(String requestId, Key key, Attempt attempt) {
-        WriteId name = attempt.mode.mayBeRetry() ? WriteId.of(requestId, key) : null;
+        WriteId name = attempt.mode.mayBeRetry() || attempt.mode.isRemembered() ? WriteId.of(requestId, key) : null;
         if (name != null
                 && !ports.rows().writes().known(name, ports.rows().clock()).isEmpty()) {
             throw new NotServedException(

@@ -111,6 +111,7 @@ final class EditPlanner {
             write.expire(kind, expiresMillis);
         }
         Set<Bytes> leaving = new HashSet<>();
+        boolean removesLarge = false;
         for (Map.Entry<Bytes, Edit.Change> each : edit.elements().sequencedEntrySet()) {
             Bytes name = each.getKey();
             boolean isInline = inline.contains(name);
@@ -123,14 +124,16 @@ final class EditPlanner {
                     leaving.add(name);
                 }
                 case Edit.Remove _ -> {
-                    if (wasLarge && write.hasRow(kind, name)) {
+                    // Both places: another replica may have missed the write that moved the element.
+                    if (wasLarge) {
                         write.element(kind, name).remove(_ -> true);
+                        removesLarge = true;
                     }
                     leaving.add(name);
                 }
             }
         }
-        if (!Collections.disjoint(leaving, inline)) {
+        if (removesLarge || !Collections.disjoint(leaving, inline)) {
             write.inline()
                     .remove(leaf -> ElementLeaves.kindOf(leaf) == kind && leaving.contains(ElementLeaves.nameOf(leaf)));
         }

@@ -161,7 +161,12 @@ final class KeyWrite {
         Iterator<DotSet> known = onlyInline.iterator();
         for (Touched collection : touched.values()) {
             collection.index.onlyInline(known.next());
-            editHead(collection);
+            if (!editHead(collection) && collection.expiresMillis != 0) {
+                // The deadline would end the elements of a later collection under this key.
+                Part control = read(collection.index.control());
+                control.edit.deadline(0);
+                stagePart(control, requestId, parts);
+            }
         }
         return stageInline(delta(main), requestId).withParts(parts);
     }
@@ -181,17 +186,23 @@ final class KeyWrite {
         }
     }
 
-    /** A replica that lacks what a head's writer had may lack elements, so it leaves a head. */
-    private void editHead(Touched collection) {
+    /**
+     * A replica that lacks what a head's writer had may lack elements, so it leaves a head. Returns whether one is
+     * left.
+     */
+    private boolean editHead(Touched collection) {
         Kind kind = collection.index.keys().kind();
         DotSet clock = ports.rows().clock();
         boolean hasAll = collection.isCleared
                 || clock.containsAll(LargeCollections.clocksOf(LargeCollections.heads(main.before, kind)));
         if (collection.index.size() > 0 || !collection.index.isCounted() || !hasAll) {
             main.edit.head(kind, clock.base(), collection.expiresMillis);
-        } else if (!replacesAll || main.edit.isEmpty()) {
+            return true;
+        }
+        if (!replacesAll || main.edit.isEmpty()) {
             main.edit.removeHeads(kind);
         }
+        return false;
     }
 
     private void stagePart(Part part, String requestId, List<Delta> parts) {

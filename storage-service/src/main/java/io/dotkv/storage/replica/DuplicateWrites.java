@@ -7,8 +7,10 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
@@ -92,7 +94,8 @@ final class DuplicateWrites {
             throws DamagedRowException {
         Row row = rows.row(key);
         WriteRecord resets = writes.find(WriteId.ofReset(key, addition.path()));
-        if (!DuplicateWriteRules.isStillCounted(mine, addition, row, resets)) {
+        if (!DuplicateWriteRules.isStillCounted(mine, addition, row, resets)
+                || isCleared(key, mine.dot(addition.step()))) {
             return;
         }
         HybridTime newest =
@@ -111,5 +114,12 @@ final class DuplicateWrites {
         } catch (ImpossibleChangeException e) {
             // The share is at the end of its range.
         }
+    }
+
+    /** Whether a clear mark has deleted a leaf of an element row. A new share would bring the element back. */
+    private boolean isCleared(Key key, Dot dot) throws DamagedRowException {
+        ElementRows collection = ElementRows.of(key);
+        return collection != null
+                && LargeCollections.cleared(rows.row(collection.control())).contains(dot);
     }
 }

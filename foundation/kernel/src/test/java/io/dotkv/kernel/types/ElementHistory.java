@@ -96,7 +96,7 @@ final class ElementHistory {
             List<Integer> rest =
                     new ArrayList<>(IntStream.range(0, deltas.size()).boxed().toList());
             while (!rest.isEmpty()) {
-                replica.take(rest.remove(random.nextInt(rest.size())));
+                replica.take(rest.remove(/* index */ random.nextInt(rest.size())));
             }
         }
     }

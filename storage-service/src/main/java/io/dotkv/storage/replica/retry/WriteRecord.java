@@ -50,7 +50,7 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
             return (int) (last - first + 1);
         }
 
-        Dot dot(int step) {
+        public Dot dot(int step) {
             return new Dot(actor, first + step);
         }
 
