@@ -123,7 +123,7 @@ class ArchitectureTest {
             entry("telemetry", "kernel proto net wire tls storage gossip cluster replication server security"),
             entry(
                     "simulation",
-                    "kernel commands storage gossip cluster replication node engine.journal engine.memory engine.log"),
+                    "kernel commands storage gossip cluster replication redis node engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
                     "kernel commands redis proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));

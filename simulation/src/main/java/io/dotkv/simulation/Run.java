@@ -10,6 +10,7 @@ import io.dotkv.simulation.workload.CheckedClients;
 import io.dotkv.simulation.workload.ClientPorts;
 import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
+import io.dotkv.simulation.workload.RedisClients;
 import io.dotkv.simulation.workload.StrictClients;
 import io.dotkv.storage.api.feed.FeedFilter;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ public final class Run {
         this.others = switch (options.workload()) {
             case BASIC -> List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
+            case REDIS -> List.of(new RedisClients(clientPorts()));
             case FEEDS ->
                 List.of(
                         new ExpiryClient(clientPorts()),

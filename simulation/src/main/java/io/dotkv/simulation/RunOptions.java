@@ -29,7 +29,9 @@ public record RunOptions(
         /** Clients of strict keys. */
         STRICT,
         /** Consumers of each kind of feed, and keys that expire. All keys have a history. */
-        FEEDS
+        FEEDS,
+        /** Clients of both databases of the Redis port. */
+        REDIS
     }
 
     /** Everything drawn from the seed, with all faults of network, processes and clocks. */

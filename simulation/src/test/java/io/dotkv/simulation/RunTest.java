@@ -57,6 +57,16 @@ class RunTest {
         assertThat(Run.of(1, options).traceHash()).isEqualTo(Run.of(1, options).traceHash());
     }
 
+    @Test
+    void everythingHoldsWithClientsOfTheRedisPort() {
+        RunOptions options = RunOptions.defaults().withDataLoss().with(RunOptions.Workload.REDIS);
+        for (long seed = 5; seed <= Soak.size(5, 40); seed++) {
+            assertThat(WatchedRun.of(seed, options).violations())
+                    .as("dotkv sim --data-loss --workload redis --seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"JOURNAL", "LOG"})
     void everythingHoldsOnTheFilesOfEachEngine(SimulatedEngine engine) {

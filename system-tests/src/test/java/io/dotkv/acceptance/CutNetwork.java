@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ final class CutNetwork implements AutoCloseable {
 
     /** A cluster whose every node serves. */
     CutNetwork(Path folder, int size) {
+        this(folder, size, _ -> List.of());
+    }
+
+    /** @param options gives the further options of a node, by its index */
+    CutNetwork(Path folder, int size, IntFunction<List<String>> options) {
         this.size = size;
         this.folder = folder;
         this.links = new @Nullable SilentLink[size][size];
@@ -44,7 +50,7 @@ final class CutNetwork implements AutoCloseable {
                     links[from][to] = new SilentLink(address, ports.get(to));
                 }
             }
-            nodes.add(start(from, ports.get(from), seeds, hosts.toString()));
+            nodes.add(start(from, ports.get(from), seeds, hosts.toString(), options.apply(from)));
         }
         try {
             nodes.forEach(RunningNode::awaitServing);
@@ -54,7 +60,7 @@ final class CutNetwork implements AutoCloseable {
         }
     }
 
-    private RunningNode start(int node, int port, String seeds, String hosts) {
+    private RunningNode start(int node, int port, String seeds, String hosts, List<String> further) {
         Path file = folder.resolve("hosts" + node);
         try {
             Files.writeString(file, hosts);
@@ -62,16 +68,10 @@ final class CutNetwork implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         String advertised = host(node) + ":" + port;
-        return new RunningNode(
-                        "n" + (node + 1),
-                        port,
-                        folder,
-                        "--seeds",
-                        seeds,
-                        "--expect",
-                        String.valueOf(size),
-                        "--advertise",
-                        advertised)
+        List<String> options =
+                new ArrayList<>(List.of("--seeds", seeds, "--expect", String.valueOf(size), "--advertise", advertised));
+        options.addAll(further);
+        return new RunningNode("n" + (node + 1), port, folder, options.toArray(String[]::new))
                 .through("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=" + file)
                 .start();
     }

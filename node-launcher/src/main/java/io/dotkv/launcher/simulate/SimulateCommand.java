@@ -62,7 +62,7 @@ public final class SimulateCommand extends ConsoleCommand {
             paramLabel = "NAME",
             description =
                     "basic: plain values and data types. strict: also strict keys. feeds: also feeds, history and "
-                            + "expiry. Default: basic.")
+                            + "expiry. redis: also both databases of the Redis port. Default: basic.")
     private RunOptions.Workload workload = RunOptions.Workload.BASIC;
 
     @Option(

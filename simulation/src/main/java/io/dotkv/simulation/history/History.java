@@ -26,6 +26,7 @@ public final class History {
     private final Map<Key, List<ClientWrite>> additions = new TreeMap<>();
     private final Map<Key, List<ClientWrite>> promised = new TreeMap<>();
     private final DiscardedEvents discardedEvents = new DiscardedEvents();
+    private final Set<Key> commanded = new TreeSet<>();
     private boolean moves;
 
     /** @param losses how many replicas may lose what they have before the others have it again */
@@ -74,6 +75,15 @@ public final class History {
         if (write.dot().isPresent() && write.copies() > losses) {
             promised.computeIfAbsent(write.key(), first -> new ArrayList<>()).add(write);
         }
+    }
+
+    /** Commands write this key. Their events are not recorded. */
+    public void commanded(Key key) {
+        commanded.add(key);
+    }
+
+    public boolean isCommanded(Key key) {
+        return commanded.contains(key);
     }
 
     /** The event of a dot. */

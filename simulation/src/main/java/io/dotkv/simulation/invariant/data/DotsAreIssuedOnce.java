@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /** A dot names one event, and so one payload, wherever it is seen. */
 public final class DotsAreIssuedOnce implements Invariant {
     private final History history;
-    private final Map<PartitionId, Map<Dot, Leaf>> givenBack = new TreeMap<>();
+    private final Map<PartitionId, Map<Dot, Leaf>> unrecorded = new TreeMap<>();
 
     public DotsAreIssuedOnce(History history) {
         this.history = history;
@@ -58,8 +58,8 @@ public final class DotsAreIssuedOnce implements Invariant {
         for (Leaf leaf : leaves) {
             Dot dot = leaf.dot();
             Optional<IssuedDot> issue = history.issue(key, dot);
-            if (issue.isEmpty() && Addition.isCounter(leaf.path())) {
-                checkGivenBack(key, leaf, verdict);
+            if (issue.isEmpty() && (Addition.isCounter(leaf.path()) || history.isCommanded(key))) {
+                checkUnrecorded(key, leaf, verdict);
             } else if (issue.isEmpty()) {
                 verdict.violated("key " + TraceText.of(key) + " shows " + TraceText.of(leaf.payload()) + " under dot "
                         + dot + ", which nobody issued");
@@ -72,13 +72,13 @@ public final class DotsAreIssuedOnce implements Invariant {
         }
     }
 
-    /** A share that gives back what another try of an addition added; no client asked for that event. */
-    private void checkGivenBack(Key key, Leaf leaf, Verdict verdict) {
-        Leaf before = givenBack
+    /** A share that gives back what another try of an addition added, or a leaf of a command. */
+    private void checkUnrecorded(Key key, Leaf leaf, Verdict verdict) {
+        Leaf before = unrecorded
                 .computeIfAbsent(history.partitionOf(key), first -> new TreeMap<>())
                 .putIfAbsent(leaf.dot(), leaf);
         if (before != null && !before.equals(leaf)) {
-            verdict.violated("key " + TraceText.of(key) + " shows two shares of a counter under dot " + leaf.dot());
+            verdict.violated("key " + TraceText.of(key) + " shows two leaves under dot " + leaf.dot());
         }
     }
 }

@@ -1,0 +1,98 @@
+package io.dotkv.simulation.redis;
+
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.linearizability.Linearizability;
+import io.dotkv.simulation.linearizability.LinearizabilityResult;
+import io.dotkv.simulation.linearizability.ObservedOperation;
+import io.dotkv.simulation.redis.SingleRedis.Action;
+import io.dotkv.simulation.redis.SingleRedis.Call;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Commands that must behave as on {@linkplain SingleRedis one Redis}: no number twice, one winner of a lock, no element
+ * popped twice, atomic transactions. Database 1 promises that always, and database 0 without faults.
+ *
+ * <p>The check takes exponential time in the number of writes that overlap, and one with an unknown outcome overlaps
+ * all later ones. So the clients turn to new keys after some calls, and while too many writes of a key are open.
+ */
+public final class LinearHistory implements CommandHistory {
+
+    private static final List<Action> ACTIONS = List.of(Action.values());
+    private static final int CALLS_OF_TAG = 200;
+    private static final int MOST_OPEN = 7;
+
+    /** Two such pushes make a queue too large for the row of its key. */
+    private static final int MANY = 50;
+
+    private final int database;
+    private final LongSupplier nowNanos;
+    private final List<ObservedOperation<String, Call, List<String>>> operations = new ArrayList<>();
+    private final Multiset<String> open = TreeMultiset.create();
+    private int tag;
+    private int calls;
+
+    public LinearHistory(int database, LongSupplier nowNanos) {
+        this.database = database;
+        this.nowNanos = nowNanos;
+    }
+
+    @Override
+    public Pipeline next(RandomSource random) {
+        Action action = ACTIONS.get(random.nextInt(ACTIONS.size()));
+        if (++calls % CALLS_OF_TAG == 0 || open.count(action.keyIn("t" + tag)) >= MOST_OPEN) {
+            tag++;
+        }
+        int count = random.nextInt(3) == 0 ? 1 + random.nextInt(MANY) : 1;
+        List<String> arguments = switch (action) {
+            case EXCHANGE, LOCK -> List.of(calls + "000");
+            case PUSH ->
+                IntStream.range(0, count).mapToObj(at -> calls + "." + at).toList();
+            case POP -> List.of(Integer.toString(count));
+            case INCREMENT, UNLOCK, INCREMENT_BOTH, READ_COUNTER, READ_LOCK, READ_QUEUE, READ_BOTH -> List.of();
+        };
+        return begin("t" + tag, new Call(action, arguments));
+    }
+
+    private Pipeline begin(String inTag, Call call) {
+        String key = call.action().keyIn(inTag);
+        int writes = call.action().reads() ? 0 : 1;
+        long sinceNanos = nowNanos.getAsLong();
+        open.add(key, writes);
+        return new Pipeline(database, call.lines(inTag), answer -> {
+            if (answer.ending() == PipelineAnswer.Ending.UNKNOWN && writes > 0) {
+                operations.add(ObservedOperation.unknown(key, call, sinceNanos));
+                return;
+            }
+            open.remove(key, writes);
+            boolean isAborted =
+                    call.action() == Action.EXCHANGE && answer.words().size() > 1;
+            if (answer.isDone() && !isAborted) {
+                operations.add(ObservedOperation.answered(key, call, answer.words(), sinceNanos, nowNanos.getAsLong()));
+            }
+        });
+    }
+
+    @Override
+    public List<Pipeline> lastReads() {
+        return IntStream.rangeClosed(0, tag)
+                .boxed()
+                .flatMap(each -> ACTIONS.stream()
+                        .filter(Action::reads)
+                        .map(read -> begin("t" + each, new Call(read, List.of()))))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> violation() {
+        return Linearizability.check(new SingleRedis(), operations) instanceof LinearizabilityResult.Violation found
+                ? Optional.of("there is no place for " + found.inTheWay() + " after "
+                        + found.longest().reversed().stream().limit(3).toList())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,24 @@
+package io.dotkv.simulation.redis;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Requests that a client sends at once, on one connection.
+ *
+ * @param lines each with its words between spaces
+ * @param ended is told once what became of them
+ */
+public record Pipeline(int database, List<String> lines, Consumer<PipelineAnswer> ended) {
+
+    /** The requests, after the one that selects the database. */
+    public List<Request> requests() {
+        return Stream.concat(Stream.of("SELECT " + database), lines.stream())
+                .map(line ->
+                        new Request(Stream.of(line.split(" ")).map(Bytes::utf8).toList()))
+                .toList();
+    }
+}

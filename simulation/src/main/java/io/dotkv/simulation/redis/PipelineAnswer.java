@@ -1,0 +1,61 @@
+package io.dotkv.simulation.redis;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.database.Errors;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What became of a pipeline. Only its last request may change anything.
+ *
+ * @param words the numbers, strings and nils of all replies; of a failure, its text
+ */
+public record PipelineAnswer(Ending ending, List<String> words) {
+
+    public static final String NIL = "nil";
+    public static final PipelineAnswer NONE = new PipelineAnswer(Ending.UNKNOWN, List.of("no answer"));
+
+    /** How it ended. */
+    public enum Ending {
+        DONE,
+        NOT_APPLIED,
+        UNKNOWN
+    }
+
+    public static PipelineAnswer of(List<Reply> replies) {
+        List<String> words = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
+        replies.forEach(reply -> flatten(reply, words, errors));
+        if (errors.isEmpty()) {
+            return new PipelineAnswer(Ending.DONE, words);
+        }
+        Reply last = replies.getLast();
+        boolean isRefused = last instanceof Reply.Failed && !Errors.hasCode(last, Errors.UNKNOWN);
+        return new PipelineAnswer(isRefused ? Ending.NOT_APPLIED : Ending.UNKNOWN, errors);
+    }
+
+    private static void flatten(Reply reply, List<String> words, List<String> errors) {
+        switch (reply) {
+            case Reply.Status _ -> {}
+            case Reply.Failed(String text) -> errors.add(text);
+            case Reply.Int(long value) -> words.add(Long.toString(value));
+            case Reply.Real(double value) ->
+                words.add(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
+            case Reply.Bulk(Bytes bytes) -> words.add(new String(bytes.array(), StandardCharsets.UTF_8));
+            case Reply.Nil _ -> words.add(NIL);
+            case Reply.Items(Reply.Shape _, List<Reply> items) -> items.forEach(item -> flatten(item, words, errors));
+        }
+    }
+
+    public boolean isDone() {
+        return ending == Ending.DONE;
+    }
+
+    /** The words without the nils. */
+    List<String> values() {
+        return words.stream().filter(word -> !word.equals(NIL)).toList();
+    }
+}

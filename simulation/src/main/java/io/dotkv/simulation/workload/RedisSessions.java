@@ -1,0 +1,117 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.WakeUps;
+import io.dotkv.redis.database.DatabaseSettings;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.keys.DataCommands;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.ReplyChannel;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.Sessions;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.local.LocalClientApi;
+import io.dotkv.simulation.machine.NodeProcess;
+import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The Redis sessions of the nodes, without sockets and the encoding of the protocol. */
+final class RedisSessions {
+
+    private static final long OPERATION_NANOS = 2_500 * ClientPorts.MILLI;
+    private static final RequestContext ANYBODY =
+            new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE);
+
+    private final ClientPorts ports;
+    private final Map<NodeId, Port> byNode = new TreeMap<>();
+
+    private record Port(NodeProcess process, Sessions sessions) {}
+
+    RedisSessions(ClientPorts ports) {
+        this.ports = ports;
+    }
+
+    /** Sends a pipeline to a random node, on a new connection. */
+    void send(Pipeline pipeline, Consumer<PipelineAnswer> taker) {
+        String what = "database " + pipeline.database() + " " + pipeline.lines();
+        ports.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline.requests()), replies -> {
+            PipelineAnswer answer = replies.map(PipelineAnswer::of).orElse(PipelineAnswer.NONE);
+            ports.world().trace().event("redis", what + " answers " + answer);
+            if (answer.words().stream().anyMatch(word -> word.endsWith("(INTERNAL)"))) {
+                ports.world().defect(what + " failed by a defect");
+            }
+            taker.accept(answer);
+        });
+    }
+
+    private CompletionStage<List<Reply>> run(SimulatedNode node, List<Request> requests) {
+        Replies replies = new Replies(requests.size());
+        Session session = sessionsOf(node).open(replies, node.endpoint().scheduler(), ANYBODY);
+        requests.forEach(session::submit);
+        session.dispatch();
+        return replies.all.whenCompleteAsync((_, _) -> session.close(), session.scheduler()::execute);
+    }
+
+    private Sessions sessionsOf(SimulatedNode node) {
+        Port port = byNode.get(node.id());
+        if (port == null || !port.process.isAlive()) {
+            Sessions sessions = new Sessions(new Databases(
+                    new LocalClientApi(node.replication(), node.clock()),
+                    node.clock(),
+                    ports.random().fork(),
+                    new DatabaseSettings(Consistency.QUORUM, OPERATION_NANOS, 1 << 20)));
+            DataCommands.addTo(sessions, WakeUps.NONE, ports.world().profile()::replicas);
+            port = new Port(node.endpoint(), sessions);
+            byNode.put(node.id(), port);
+        }
+        return port.sessions;
+    }
+
+    /** Collects the replies to a pipeline. */
+    private static final class Replies implements ReplyChannel {
+
+        final CompletableFuture<List<Reply>> all = new CompletableFuture<>();
+        private final List<Reply> sent = new ArrayList<>();
+        private final int expected;
+
+        Replies(int expected) {
+            this.expected = expected;
+        }
+
+        @Override
+        public void send(Reply reply, @Nullable CommandSpec command) {
+            sent.add(reply);
+        }
+
+        @Override
+        public void flush() {
+            if (sent.size() == expected) {
+                all.complete(sent);
+            }
+        }
+
+        @Override
+        public boolean isWritable() {
+            return true;
+        }
+
+        @Override
+        public void close() {
+            all.cancel(false);
+        }
+    }
+}

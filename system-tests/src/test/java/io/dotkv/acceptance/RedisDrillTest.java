@@ -1,0 +1,130 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.testkit.Until;
+import io.dotkv.simulation.redis.CommandHistory;
+import io.dotkv.simulation.redis.LinearHistory;
+import io.dotkv.simulation.redis.MergingHistory;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * 32 clients use the Redis ports of three nodes. Without faults database 0 is linearizable. Through kills, pauses and
+ * cuts database 1 is, and database 0 converges and loses nothing.
+ */
+@Tag("acceptance")
+@Tag("soak")
+@EnabledOnOs(OS.LINUX)
+final class RedisDrillTest {
+
+    private static final int CLIENTS = 32;
+    private static final int ROUNDS = Integer.getInteger("dotkv.drill.rounds", Program.SOAK ? 10 : 2);
+    private static final int PROGRESS = 200;
+
+    private final List<Integer> ports =
+            Stream.generate(RunningNode::freePort).limit(3).toList();
+
+    @Test
+    void bothDatabasesKeepTheirPromisesThroughKillsPausesAndCuts(@TempDir Path folder) {
+        long seed = Long.getLong("dotkv.seed", System.nanoTime());
+        System.out.println("The drill of the Redis port has -Ddotkv.seed=" + seed);
+        RedisCalls calm = calls(new LinearHistory(0, System::nanoTime), seed);
+        RedisCalls strict = calls(new LinearHistory(1, System::nanoTime), seed);
+        RedisCalls merging = calls(new MergingHistory(), seed);
+        try (CutNetwork network =
+                new CutNetwork(folder, 3, node -> List.of("--redis", "127.0.0.1:" + ports.get(node)))) {
+            List<RunningNode> nodes = network.nodes();
+            nodes.forEach(node -> Calls.await(node.name() + " has its boot", node::hasBoot));
+            Calls.await("all know that all are alive", () -> RunningCluster.allSeeAllAlive(nodes));
+            during(List.of(calm), () -> IntStream.range(0, 10).forEach(_ -> awaitProgress(calm)));
+            assertThat(calm.violation()).isEmpty();
+
+            Faults faults = new Faults(nodes, new Random(seed));
+            during(List.of(strict, merging), () -> disturb(faults, network, () -> awaitProgress(strict, merging)));
+            System.out.println("Database 0 without faults: " + calm.counts() + ", with faults: " + merging.counts()
+                    + ", database 1: " + strict.counts());
+            assertThat(strict.violation()).isEmpty();
+            checkConvergence(nodes, merging);
+        }
+    }
+
+    private RedisCalls calls(CommandHistory history, long seed) {
+        IntSupplier anyPort = () -> ports.get(ThreadLocalRandom.current().nextInt(ports.size()));
+        return new RedisCalls(history, anyPort, seed);
+    }
+
+    private static void disturb(Faults faults, CutNetwork network, Runnable progress) {
+        for (int round = 0; round < ROUNDS; round++) {
+            progress.run();
+            faults.killOne(progress);
+            progress.run();
+            faults.pauseOne();
+            progress.run();
+            faults.cutOne(network);
+        }
+        faults.killAtOnce(3);
+        progress.run();
+    }
+
+    /** Commands read one replica. So each node is killed once, which lets another answer. */
+    private static void checkConvergence(List<RunningNode> nodes, RedisCalls merging) {
+        Calls.command(nodes.getFirst().endpoint(), "cluster", "converge", "--wait", "--timeout", "60s");
+        // Second attempts are given back some seconds after the replicas have met.
+        Calls.await("database 0 keeps its promises", () -> merging.violation().isEmpty());
+        for (RunningNode node : nodes) {
+            node.kill();
+            assertThat(merging.violation()).isEmpty();
+            node.start().awaitServing();
+            Calls.await("all know that all are alive", () -> RunningCluster.allSeeAllAlive(nodes));
+        }
+    }
+
+    private static void during(List<RedisCalls> workloads, Runnable meanwhile) {
+        AtomicBoolean isOver = new AtomicBoolean();
+        List<CompletableFuture<Void>> clients = new ArrayList<>();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (int number = 0; number < CLIENTS; number++) {
+                RedisCalls calls = workloads.get(number % workloads.size());
+                clients.add(CompletableFuture.runAsync(
+                        () -> {
+                            while (!isOver.get()) {
+                                Until.pause(Duration.ofMillis(calls.call() ? 30 : 200));
+                            }
+                        },
+                        threads));
+            }
+            try {
+                meanwhile.run();
+            } finally {
+                isOver.set(true);
+            }
+        }
+        clients.forEach(CompletableFuture::join);
+    }
+
+    private static void awaitProgress(RedisCalls... workloads) {
+        for (RedisCalls calls : workloads) {
+            IntSupplier done = () -> calls.counts().getOrDefault(PipelineAnswer.Ending.DONE, 0);
+            int before = done.getAsInt();
+            Calls.await("calls are acknowledged after " + calls.counts(), () -> done.getAsInt() >= before + PROGRESS);
+        }
+    }
+}
