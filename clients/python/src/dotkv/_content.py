@@ -56,9 +56,15 @@ def content_of(message: pb.Content, codec: Codec[V]) -> Content[V]:
         raw_map={raw.name: content_of(raw.content, codec) for raw in message.map.raw_fields},
         sorted_set=tuple((codec.decode(bytes_of(each, "value")), each.score) for each in message.sorted_set.elements),
         list=tuple(codec.decode(bytes_of(value, "value")) for value in message.list.values),
-        large=tuple(map(pb.DataType.Name, message.large)),
+        large=tuple(map(type_name, message.large)),
         positions=tuple(message.list.positions),
     )
+
+
+def type_name(number: int) -> str:
+    """The name of a data type in the API; UNKNOWN for one of a newer node."""
+    types = pb.Content.DESCRIPTOR.fields_by_name["large"].enum_type
+    return types.values_by_number[number].name if types and number in types.values_by_number else "UNKNOWN"
 
 
 def elements_of(message: pb.SetValue, codec: Codec[V]) -> tuple[V, ...]:

@@ -9,11 +9,10 @@ from datetime import datetime
 from typing import Any, Generic, Self, TypedDict, Unpack
 
 from dotkv._codecs import Codec, K, V
-from dotkv._content import Content, bytes_of, content_of
+from dotkv._content import Content, bytes_of, content_of, type_name
 from dotkv._errors import NotAppliedError
 from dotkv._pages import Pages
 from dotkv._proto import feed as pb
-from dotkv._proto import replication
 from dotkv._resuming import Resuming
 from dotkv._strict_batch import StrictEntry, entries_of
 from dotkv._times import of_timestamp, to_timestamp
@@ -187,7 +186,7 @@ class AsyncWatch(Generic[K, V]):
 
 def _element(element: pb.ChangedElement) -> ChangedElement:
     name = bytes_of(element, "name") if element.WhichOneof("name_form") else None
-    return ChangedElement(replication.DataType.Name(element.type), element.id, name)
+    return ChangedElement(type_name(element.type), element.id, name)
 
 
 class AsyncFeeds(Generic[K, V]):

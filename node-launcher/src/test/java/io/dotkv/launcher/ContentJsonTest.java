@@ -53,7 +53,11 @@ class ContentJsonTest {
                 "{'flag':{'state':'OFF'}}",
                 "{'lastWrite':{'value':'a','rawValue':'YQ=='}}",
                 "{'map':{'fields':{'a':null}}}",
-                "{'expiries':[{'type':'LIST'}]}",
+                "{'expiries':[{'type':'TREE'}]}",
+                "{'sortedSet':{'elements':[{'value':'a'}]}}",
+                "{'sortedSet':{'elements':[{'value':'a','score':'NaN'}]}}",
+                "{'map':{'fields':{'a':{'list':{}}}}}",
+                "{'set':{},'large':['SET']}",
                 "{'expiries':[{'position':-1}]}"
             })
     void anythingElseIsABadLine(String content) {

@@ -9,6 +9,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.testkit.Samples;
@@ -104,7 +105,7 @@ class PathTest {
         assertThatIllegalArgumentException().isThrownBy(() -> new TypeChange.Add(Bytes.EMPTY));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new TypeChange.Add(Bytes.wrap(new byte[Place.MAX_NAME_BYTES + 1])));
-        assertThatIllegalArgumentException().isThrownBy(() -> new Place(List.of(Bytes.EMPTY), DataType.COUNTER));
+        assertThatIllegalArgumentException().isThrownBy(() -> new TypeChange.Remove(Bytes.EMPTY));
     }
 
     @Test
@@ -150,9 +151,17 @@ class PathTest {
         return new Leaf(new Dot(new Actor(1, 1), counter), path, HybridTime.ofMillis(1), payload);
     }
 
+    /** Commands write names that updates refuse. */
     private static Bytes bytesOf(LeafPath path) {
-        return path.place().type().hasElements()
-                ? path.place().path(path.element())
-                : path.place().path();
+        DataType type = path.place().type();
+        boolean isOrdered = type == DataType.SORTED_SET || type == DataType.LIST;
+        ByteWriter rest = new ByteWriter(16);
+        if (isOrdered || type.hasElements()) {
+            rest.writeBytes(path.element());
+        }
+        if (isOrdered) {
+            rest.writeByte(DataType.LAST_WRITE.code());
+        }
+        return path.place().path().concat(Bytes.wrap(rest.toByteArray()));
     }
 }
