@@ -3,7 +3,9 @@ package io.dotkv.launcher.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.client.DotKv;
+import io.dotkv.kernel.Key;
 import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -57,6 +59,25 @@ class LargeCollectionsTest {
             words.addAll(List.of(score, "m" + score));
         });
         redis.call(words.toArray());
+    }
+
+    @Test
+    void theContextOfAnotherKeyDoesNotHideElements() {
+        Partitioning partitioning = new Partitioning(16);
+        String neighbour = IntStream.range(0, 1_000)
+                .mapToObj(Integer::toString)
+                .filter(key -> partitioning.partitionOf(Key.of(key)).equals(partitioning.partitionOf(Key.of("s"))))
+                .findFirst()
+                .orElseThrow();
+        try (RespClient redis = SharedNode.redis();
+                DotKv db = DotKv.connect(SharedNode.endpoint().toString())) {
+            redis.call(Stream.concat(
+                            Stream.of("SADD", "s"), IntStream.range(0, 100).boxed())
+                    .toArray());
+            db.keys().delete("s", db.keys().get(neighbour).context());
+
+            assertThat(redis.text("SCARD", "s")).isEqualTo("100");
+        }
     }
 
     @Test

@@ -91,13 +91,26 @@ public final class LocalWrites {
         Bytes payload = write.payload().orElse(null);
         Optional<DotSet> context = write.context();
         Delta delta = context.isPresent()
-                ? MultiValueRegister.replaceCovered(key, dot, time, payload, new VersionVector(context.get()))
+                ? MultiValueRegister.replaceCovered(key, dot, time, payload, sparingHeads(context.get(), before))
                 : MultiValueRegister.replaceSeen(key, dot, time, payload, before.fill(rows.clock()));
         StampedWrite made = join(delta.expiringAt(write.expiresMillis()), before, time, name);
         if (name != null) {
             rows.writes().replaced(name, own, delta.context());
         }
         return made;
+    }
+
+    /**
+     * The context of another key of the partition can cover a head. Without a clear mark, its elements would return.
+     */
+    private static VersionVector sparingHeads(DotSet context, Row row) {
+        if (!LargeCollections.hasHead(row)) {
+            return new VersionVector(context);
+        }
+        List<Leaf> heads = row.leaves().stream()
+                .filter(leaf -> LargeCollections.headOf(leaf) != null)
+                .toList();
+        return new VersionVector(context.sparing(Row.dotsOf(heads)));
     }
 
     /**
