@@ -63,6 +63,10 @@ final class Sampling {
         long[] draws = random.longs(count, 0, size).toArray();
         long[] different = Arrays.stream(draws).sorted().distinct().toArray();
         List<Element> pool = distinct(different.length, size);
+        if (pool.isEmpty()) {
+            // The size of a large collection counts elements that have just expired.
+            return List.of();
+        }
         return Arrays.stream(draws)
                 .mapToObj(draw -> pool.get(Arrays.binarySearch(different, draw) % pool.size()))
                 .toList();

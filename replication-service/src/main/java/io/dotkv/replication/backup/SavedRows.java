@@ -2,6 +2,7 @@ package io.dotkv.replication.backup;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
@@ -24,9 +25,19 @@ public final class SavedRows {
         return ElementRows.ownerOf(key) != null && ElementRows.of(key) == null;
     }
 
+    private static boolean fitsOrder(Element element) {
+        return element.rank().length() >= Long.BYTES
+                && element.rank().length() <= Element.MAX_RANK_BYTES
+                && element.name().length() <= Element.MAX_SORTED_NAME_BYTES;
+    }
+
     /** Refuses a row that would fail the reads of its key, or that they would not find. */
     public static void check(KeyedRow saved) throws MalformedException {
-        var _ = Content.of(saved.row().leaves());
+        Content content = Content.of(saved.row().leaves());
+        if (!content.list().stream().allMatch(SavedRows::fitsOrder)
+                || !content.sortedSet().stream().allMatch(SavedRows::fitsOrder)) {
+            throw new MalformedException("an element of a list or sorted set has no valid rank, or too long a name");
+        }
         ElementRows rows = ElementRows.of(saved.key());
         if (rows == null) {
             if (LargeCollections.hasHead(saved.row()) != isOwner(saved.key())) {

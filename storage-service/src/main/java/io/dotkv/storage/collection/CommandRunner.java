@@ -22,15 +22,20 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
+import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs commands on the keys of one replica, each as one atomic step. */
 public final class CommandRunner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
 
     /** A row with so many leaves is quickly read. */
     public static final int SMALL_LEAVES = 2 * EditPlanner.INLINE_LEAVES;
@@ -67,7 +72,7 @@ public final class CommandRunner {
 
     /** Runs a command that does not write, on a row without heads. Any thread. */
     public Reply read(Command command, Row row, CommandId id, long nowMillis) {
-        return command.run(new Slot(StoredKey.ofSmall(row, nowMillis), new Edit(), nowMillis, id, maxValueBytes));
+        return replyOf(command, new Slot(StoredKey.ofSmall(row, nowMillis), new Edit(), nowMillis, id, maxValueBytes));
     }
 
     /** Whether the next batch changes what a command on this key has seen, or an index. */
@@ -89,7 +94,7 @@ public final class CommandRunner {
         try {
             Reply reply;
             try (state) {
-                reply = command.run(new Slot(state, edit, attempt.nowMillis, attempt.id, maxValueBytes));
+                reply = replyOf(command, new Slot(state, edit, attempt.nowMillis, attempt.id, maxValueBytes));
             }
             return reply instanceof Reply.Failed || edit.isEmpty()
                     ? Execution.unchanged(reply)
@@ -100,6 +105,21 @@ public final class CommandRunner {
             e.index.recount();
             ports.indexes().touched(e.index);
             throw beingCounted();
+        }
+    }
+
+    /** A verb stages nothing. So its defect ends the command, and not the shard. */
+    private static Reply replyOf(Command command, Slot slot) {
+        try {
+            return command.run(slot);
+        } catch (NotServedException | LargeCollection.StaleIndexException | EngineException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "The command {} failed, and has changed nothing.",
+                    command.verb().name(),
+                    e);
+            return new Reply.Failed("ERR internal error; nothing was changed. See the log of the key's replica");
         }
     }
 

@@ -78,6 +78,7 @@ final class KeyWrite {
 
     /** Deletes the element rows of a kind, if the key has a head for them. */
     void clear(Kind kind) {
+        elements.sequencedKeySet().removeIf(row -> ElementRows.of(row) instanceof ElementRows of && of.kind() == kind);
         if (!LargeCollections.heads(main.before, kind).isEmpty()) {
             touch(kind).isCleared = true;
             touch(kind).expiresMillis = 0;

@@ -8,6 +8,7 @@ import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.ElementRange;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Content;
 import io.dotkv.client.data.DataType;
 import io.dotkv.client.types.ContentPage;
 import io.dotkv.client.types.Types;
@@ -22,9 +23,10 @@ import java.util.Optional;
 record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
 
     @Override
-    public void read(Bytes key, Parts parts) throws IOException {
+    public Content<Bytes> read(Bytes key, Parts parts) throws IOException {
         Types<Bytes, Bytes> types = db.types(Codec.binary(), Codec.binary()).withConsistency(level);
         ContentPage<Bytes> page = types.readPage(key, Optional.empty());
+        Content<Bytes> rest = Contents.withoutLarge(page.content());
         if (page.content().large().contains(DataType.LIST)) {
             list(key, parts);
         }
@@ -35,6 +37,7 @@ record ClusterElements(DotKv db, Consistency level) implements LargeKeys {
                 parts.take(page.content(), page.expiresAt());
             }
         }
+        return rest;
     }
 
     private void list(Bytes key, Parts parts) throws IOException {

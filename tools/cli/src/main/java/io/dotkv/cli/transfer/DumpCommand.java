@@ -181,14 +181,14 @@ public final class DumpCommand extends ConsoleCommand {
             return;
         }
         offset = 0;
-        large.read(entry.key(), (elements, expiresAt) -> {
+        Content<Bytes> rest = large.read(entry.key(), (elements, expiresAt) -> {
             DumpEntry part = new DumpEntry(entry.key(), elements, Optional.of(new DumpEntry.Part(offset, expiresAt)));
             offset += part.elements();
             if (part.elements() > 0) {
                 write(part);
             }
         });
-        Content<Bytes> rest = Contents.withoutLarge(entry.content());
+
         if (!rest.isEmpty()) {
             write(new DumpEntry(entry.key(), rest));
         }

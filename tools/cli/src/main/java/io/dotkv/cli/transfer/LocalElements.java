@@ -3,6 +3,7 @@ package io.dotkv.cli.transfer;
 import io.dotkv.cli.format.PageCursor;
 import io.dotkv.client.admin.storage.StoredRow;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -39,7 +40,7 @@ record LocalElements(LocalScan scan) implements LargeKeys {
     }
 
     @Override
-    public void read(Bytes key, Parts parts) throws IOException {
+    public Content<Bytes> read(Bytes key, Parts parts) throws IOException {
         long wallMillis = System.currentTimeMillis();
         Key name = new Key(io.dotkv.kernel.Bytes.wrap(key.toByteArray()));
         Row owner = row(name).liveAt(wallMillis);
@@ -59,6 +60,12 @@ record LocalElements(LocalScan scan) implements LargeKeys {
                 }
             }
         }
+        return Contents.withoutLarge(scan.content(
+                key,
+                owner.leaves().stream()
+                        .filter(leaf -> !(ElementLeaves.kindOf(leaf) instanceof Kind kind)
+                                || LargeCollections.heads(owner, kind).isEmpty())
+                        .toList()));
     }
 
     private static Optional<Instant> deadline(LiveElements live) {
