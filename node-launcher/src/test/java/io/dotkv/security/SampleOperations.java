@@ -1,5 +1,7 @@
 package io.dotkv.security;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.AdminOperation;
@@ -15,6 +17,7 @@ import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.RestoreJob;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.api.Watch;
@@ -60,6 +63,7 @@ final class SampleOperations {
                 new Operation.ReadContent(get),
                 new Operation.Scan(key.bytes(), Optional.empty(), 1, Consistency.ONE, 0),
                 new Operation.Explain(key),
+                new Operation.Authorize(get.access()),
                 new Operation.Invalid<>(new Failure(Failure.Reason.INVALID_REQUEST, "No."), get.access()),
                 new BatchOperation.GetMany(List.of(get), Portion.USUAL_BYTES),
                 new BatchOperation.CombineSets(
@@ -86,12 +90,17 @@ final class SampleOperations {
         return List.of(
                 delete,
                 new BatchOperation.WriteMany(List.of(delete)),
+                command(Command.of("set", new Key(key), key)),
                 new StrictOperation.Transact(Transaction.of(new Transaction.Delete(key)), List.of(), "", 0),
                 new StrictOperation.Next(key, 1, 0, 0, 0),
                 new LockOperation.Lock(new LockOperation.Claim(key, 1, "lease", ""), 0, 0),
                 new LockOperation.Unlock(key, "lease", 0),
                 new LockOperation.GetHolders(key, 0),
                 new FeedOperation.DeleteGroup(key, 0));
+    }
+
+    private static RunCommands command(Command command) {
+        return new RunCommands(List.of(command), Consistency.ONE, new CommandId(1, 1), 0, false, 0);
     }
 
     /** Writes whose result tells about the value of the key. */
@@ -102,6 +111,7 @@ final class SampleOperations {
                 Optional.of(key), Optional.empty(), 0, new Mutation.Expected(true, false, false));
         return List.of(
                 new Operation.Write(new Key(key), ifAbsent, Consistency.ONE, "r", 0),
+                command(Command.of("incr", new Key(key))),
                 new StrictOperation.Transact(Transaction.of(delete, new Transaction.Exists(key)), List.of(), "", 0),
                 new StrictOperation.Transact(Transaction.of(delete), List.of(key), "", 0),
                 new StrictOperation.Transact(

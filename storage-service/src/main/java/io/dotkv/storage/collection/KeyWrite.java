@@ -78,7 +78,8 @@ final class KeyWrite {
 
     /** Deletes the element rows of a kind, if the key has a head for them. */
     void clear(Kind kind) {
-        elements.sequencedKeySet().removeIf(row -> ElementRows.of(row) instanceof ElementRows of && of.kind() == kind);
+        ElementRows collection = new ElementRows(main.key, kind);
+        elements.sequencedKeySet().removeIf(row -> collection.equals(ElementRows.of(row)));
         if (!LargeCollections.heads(main.before, kind).isEmpty()) {
             touch(kind).isCleared = true;
             touch(kind).expiresMillis = 0;

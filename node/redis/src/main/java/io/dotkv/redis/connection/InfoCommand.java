@@ -30,7 +30,7 @@ final class InfoCommand implements Handler.Local {
     private final RedisPort port;
     private final NodeFacts node;
     private final long startedNanos = System.nanoTime();
-    private final String runId = String.format("%040x", new BigInteger(160, new SecureRandom()));
+    private final String runId = String.format(Locale.ROOT, "%040x", new BigInteger(160, new SecureRandom()));
 
     private enum Waiting {
         BLOCKED,

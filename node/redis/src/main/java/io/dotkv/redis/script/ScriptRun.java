@@ -136,7 +136,7 @@ final class ScriptRun {
             case "sha1" -> {
                 return Bytes.utf8(LuaScript.shaOf(stack.string(2, Integer.MAX_VALUE)));
             }
-            case "log" -> log(LOG_LEVELS.get((int) stack.number(2)), stack.line(3));
+            case "write_log" -> log(LOG_LEVELS.get((int) stack.number(2)), stack.line(3));
             case "protocol" -> isResp3 = stack.number(2) == 3;
             case "proceed" -> {}
             default -> throw new IllegalStateException("sandbox.lua asks for " + question);

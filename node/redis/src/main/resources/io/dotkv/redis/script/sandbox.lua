@@ -171,7 +171,7 @@ function server.log(level, ...)
   if not (tonumber(level) >= 0 and tonumber(level) <= 3) then refuse("Invalid log level.") end
   local parts = {}
   for at = 1, select("#", ...) do parts[at] = tostring((select(at, ...))) end
-  ask("log", tonumber(level), table.concat(parts, " "))
+  ask("write_log", tonumber(level), table.concat(parts, " "))
 end
 
 function server.setresp(version)

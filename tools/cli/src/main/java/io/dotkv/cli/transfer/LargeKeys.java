@@ -16,8 +16,8 @@ interface LargeKeys {
     }
 
     /**
-     * Passes all elements of the large collections of a key: first those of a list, in its order. Returns what else the key
-     * holds, with the collections that have become small since a scan found them large.
+     * Passes all elements of the large collections of a key: first those of a list, in its order. Returns what else the
+     * key holds, with the collections that have become small since a scan found them large.
      */
     Content<Bytes> read(Bytes key, Parts parts) throws IOException;
 }

@@ -63,8 +63,9 @@ record LocalElements(LocalScan scan) implements LargeKeys {
         return Contents.withoutLarge(scan.content(
                 key,
                 owner.leaves().stream()
-                        .filter(leaf -> !(ElementLeaves.kindOf(leaf) instanceof Kind kind)
-                                || LargeCollections.heads(owner, kind).isEmpty())
+                        .filter(leaf -> Optional.ofNullable(ElementLeaves.kindOf(leaf)).stream()
+                                .allMatch(kind ->
+                                        LargeCollections.heads(owner, kind).isEmpty()))
                         .toList()));
     }
 
