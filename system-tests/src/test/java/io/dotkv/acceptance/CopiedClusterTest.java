@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Everything that keys may have is dumped from a cluster of three, and loaded into a cluster of one. */
 @Tag("acceptance")
+@Tag("soak")
 final class CopiedClusterTest extends OnSharedCluster {
     private static final ByteString BINARY = ByteString.fromHex("00ff80fe0a09");
     /** The same in the text format. */
