@@ -12,6 +12,7 @@ import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.bus.v1.BusServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
+import io.dotkv.proto.demo.v1.DemoServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.gossip.v1.GossipServiceGrpc;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
@@ -202,6 +203,8 @@ final class AccessTable {
         allow(USER, NodeServiceGrpc.getGetTraceMethod());
         allow(OPERATE, NodeServiceGrpc.getGetConfigMethod());
         allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
+        allow(OPERATE, DemoServiceGrpc.getGetDemoMethod());
+        allow(ADMIN, DemoServiceGrpc.getControlDemoMethod());
         allow(ANYONE, SecurityServiceGrpc.getJoinMethod());
         allow(USER, SecurityServiceGrpc.getWhoAmIMethod());
         allow(OPERATE, SecurityServiceGrpc.getGetStatusMethod(), SecurityServiceGrpc.getExportPolicyMethod());
