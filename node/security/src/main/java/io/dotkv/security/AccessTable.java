@@ -102,13 +102,15 @@ final class AccessTable {
                 LockServiceGrpc.getRevokeMethod(),
                 LockServiceGrpc.getLockMethod(),
                 LockServiceGrpc.getUnlockMethod(),
-                LockServiceGrpc.getGetHoldersMethod());
+                LockServiceGrpc.getGetHoldersMethod(),
+                LockServiceGrpc.getListLocksMethod());
         allow(
                 READ,
                 FeedServiceGrpc.getWatchMethod(),
                 FeedServiceGrpc.getReadAtMethod(),
                 FeedServiceGrpc.getCommitMethod());
         allow(WRITE, FeedServiceGrpc.getDeleteGroupMethod());
+        allow(USER, FeedServiceGrpc.getListGroupsMethod());
     }
 
     private void collections() {
@@ -175,7 +177,8 @@ final class AccessTable {
                 ClusterServiceGrpc.getControlMovesMethod(),
                 ClusterServiceGrpc.getRemoveMemberMethod(),
                 ClusterServiceGrpc.getRemoveZoneMethod(),
-                ClusterServiceGrpc.getLeaveForGoodMethod());
+                ClusterServiceGrpc.getLeaveForGoodMethod(),
+                ClusterServiceGrpc.getDecommissionMethod());
         allow(
                 NODE,
                 ClusterServiceGrpc.getAttachMethod(),
@@ -201,7 +204,7 @@ final class AccessTable {
                 BackupServiceGrpc.getRecordBackupMethod());
         allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod());
         allow(USER, NodeServiceGrpc.getGetTraceMethod());
-        allow(OPERATE, NodeServiceGrpc.getGetConfigMethod());
+        allow(OPERATE, NodeServiceGrpc.getGetConfigMethod(), NodeServiceGrpc.getGetActivityMethod());
         allow(ADMIN, NodeServiceGrpc.getSetConfigMethod());
         allow(OPERATE, DemoServiceGrpc.getGetDemoMethod());
         allow(ADMIN, DemoServiceGrpc.getControlDemoMethod());
