@@ -13,6 +13,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
@@ -49,7 +50,9 @@ final class SampleOperations {
                         onLeases(),
                         operating(),
                         restoring(),
-                        List.<Operation<?>>of(new Operation.Session()))
+                        List.<Operation<?>>of(
+                                new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
+                                new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -96,6 +99,7 @@ final class SampleOperations {
                 new LockOperation.Lock(new LockOperation.Claim(key, 1, "lease", ""), 0, 0),
                 new LockOperation.Unlock(key, "lease", 0),
                 new LockOperation.GetHolders(key, 0),
+                new LockOperation.ListLocks(new ListRequest(key, "", 1, 0)),
                 new FeedOperation.DeleteGroup(key, 0));
     }
 

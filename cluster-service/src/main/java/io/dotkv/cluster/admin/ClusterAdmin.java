@@ -231,17 +231,29 @@ public final class ClusterAdmin {
      * @return the member, with the number of partitions that it holds
      */
     public CompletionStage<Departed> stay() {
+        return cluster.view().thenCompose(view -> stay(view.self()));
+    }
+
+    /** The same for any member. */
+    public CompletionStage<Departed> stay(NodeId node) {
         return cluster.view().thenCompose(view -> {
             Agreement agreement = agreementOf(view);
-            RegisteredMember self = member(view, view.self());
+            RegisteredMember member = member(view, node);
             Departed staying = new Departed(
-                    self.node(),
-                    self.number(),
-                    agreement.layout().heldBy(self.node()).size());
-            return cluster.agreeOn(
-                            agreement.clusterId(), new MemberChange.SetLeaving(self.node(), self.instance(), false))
+                    node, member.number(), agreement.layout().heldBy(node).size());
+            return cluster.agreeOn(agreement.clusterId(), new MemberChange.SetLeaving(node, member.instance(), false))
                     .thenApply(done -> staying);
         });
+    }
+
+    /** The record of a member that can be asked to leave; throws if there is none, or it is down. */
+    public static Member leaver(ClusterView view, NodeId node) {
+        return view.member(member(view, node).node())
+                .filter(Member::isLive)
+                .orElseThrow(() -> refused(
+                        Refusal.UNFIT,
+                        node + " is down, so it cannot leave: start it first, or remove it with \"dotkv cluster remove "
+                                + node + "\""));
     }
 
     private static NotAgreedException refused(Refusal reason, String sentence) {

@@ -4,6 +4,7 @@ import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.AskAcceptorRequest;
@@ -15,6 +16,8 @@ import io.dotkv.proto.cluster.v1.BootResponse;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc.ClusterServiceImplBase;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
 import io.dotkv.proto.cluster.v1.ControlMovesResponse;
+import io.dotkv.proto.cluster.v1.DecommissionRequest;
+import io.dotkv.proto.cluster.v1.DecommissionResponse;
 import io.dotkv.proto.cluster.v1.ExchangeStateRequest;
 import io.dotkv.proto.cluster.v1.ExchangeStateResponse;
 import io.dotkv.proto.cluster.v1.FormRequest;
@@ -49,9 +52,11 @@ import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
 import io.dotkv.wire.BoundedCalls;
 import io.dotkv.wire.identity.Mismatches.Mismatch;
+import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -61,6 +66,7 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     private final ClusterPeer peer;
     private final Clock clock;
     private final ClusterAdmin admin;
+    private final Decommissions decommissions;
     private final Supplier<List<Mismatch>> mismatches;
     private final PlacementTimes times = new PlacementTimes();
     private final BoundedCalls calls = new BoundedCalls("cluster", Refusals::of);
@@ -71,14 +77,21 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
      * @param clock tells people how long ago something was
      * @param planner computes layouts, which can take a second
      * @param mismatches who has lately answered this process in the place of whom
+     * @param members the channel to the cluster layer of a node at an address, over which no other node gets a call
      */
     public ClusterGrpcService(
-            Cluster cluster, ClusterPeer peer, Clock clock, Executor planner, Supplier<List<Mismatch>> mismatches) {
+            Cluster cluster,
+            ClusterPeer peer,
+            Clock clock,
+            Executor planner,
+            Supplier<List<Mismatch>> mismatches,
+            BiFunction<NodeIdentity, String, Channel> members) {
         this.mismatches = mismatches;
         this.cluster = cluster;
         this.peer = peer;
         this.clock = clock;
         this.admin = new ClusterAdmin(cluster, planner);
+        this.decommissions = new Decommissions(cluster, admin, members);
         var _ = cluster.watch(view -> times.viewed(view, clock.wallMillis()));
     }
 
@@ -199,6 +212,18 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
                 out,
                 () -> request.getCancel() ? admin.stay() : cluster.leaveForGood(request.getForce()),
                 AgreementCodec::encodeLeft);
+    }
+
+    @Override
+    public void decommission(DecommissionRequest request, StreamObserver<DecommissionResponse> out) {
+        calls.unary(
+                out,
+                () -> decommissions.begin(request),
+                member -> DecommissionResponse.newBuilder()
+                        .setNode(member.node().name())
+                        .setNumber(member.number())
+                        .setPartitions(member.partitions())
+                        .build());
     }
 
     @Override

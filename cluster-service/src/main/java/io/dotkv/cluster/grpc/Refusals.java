@@ -25,6 +25,7 @@ final class Refusals {
     static StatusException of(Throwable failure) {
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
+            case StatusException relayed -> relayed;
             case PeerRefusedException refused ->
                 precondition(refused.reason().name(), String.valueOf(refused.getMessage()));
             case NotAgreedException undecided -> of(undecided);

@@ -80,7 +80,8 @@ final class InProcessNode implements AutoCloseable {
     private Server listen() throws IOException {
         return InProcessServerBuilder.forName(address)
                 .directExecutor()
-                .addService(new ClusterGrpcService(cluster, cluster, new SystemClock(), Runnable::run, List::of))
+                .addService(new ClusterGrpcService(
+                        cluster, cluster, new SystemClock(), Runnable::run, List::of, (_, to) -> channel(to)))
                 .addService(new GossipGrpcService(gossip))
                 .build()
                 .start();

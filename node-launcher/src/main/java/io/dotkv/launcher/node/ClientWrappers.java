@@ -22,6 +22,7 @@ public record ClientWrappers(
                 security::audited,
                 metrics::counted,
                 next -> new BatchingApi(next, room),
+                diagnostics.requests()::counted,
                 metrics::timed);
         ClientApi api = local;
         for (UnaryOperator<ClientApi> wrapper : outermostFirst.reversed()) {

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.grpc.ClusterGrpcService;
 import io.dotkv.cluster.grpc.GrpcClusterTransport;
@@ -43,6 +44,8 @@ import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.system.ThreadWorkers;
+import io.dotkv.telemetry.activity.ActivitySurvey;
+import io.dotkv.telemetry.activity.OwnActivity;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
 import io.dotkv.telemetry.metrics.NodeMetrics;
@@ -81,6 +84,7 @@ final class Layers {
     private final List<LayerService> services = new ArrayList<>();
     private volatile NodeIdentity self = NodeIdentity.UNKNOWN;
     private volatile int replicas = 1;
+    private volatile @Nullable ClusterView lastView;
     private @Nullable LocalStorage storage;
     private @Nullable LocalGossip gossip;
     private @Nullable LocalCluster cluster;
@@ -123,7 +127,16 @@ final class Layers {
         }
         metrics.identify(this::clusterId);
 
-        offer(diagnostics.service(), storage != null ? storage::identity : this::self);
+        offer(diagnostics.service(activity()), storage != null ? storage::identity : this::self);
+    }
+
+    private ActivitySurvey activity() {
+        OwnActivity own = new OwnActivity(
+                settings.name().name(),
+                Optional.ofNullable(replication).map(_ -> diagnostics.requests()),
+                Optional.ofNullable(storage).map(local -> local::overview),
+                ports.clock());
+        return new ActivitySurvey(own, () -> Optional.ofNullable(lastView), this::replicationChannel, ports.clock());
     }
 
     private void offer(BindableService service, Supplier<NodeIdentity> own) {
@@ -145,6 +158,7 @@ final class Layers {
     private void follow(Cluster members) {
         var _ = members.watch(view -> {
             self = view.identity();
+            lastView = view;
             view.agreement().ifPresent(agreed -> replicas = agreed.layout().replicas());
         });
         ports.security().follow(members);
@@ -261,6 +275,11 @@ final class Layers {
                 : ports.channels().to(meant, address, Identification.BY_HEADERS);
     }
 
+    /** For a call whose message names nobody: the process is asked who it is before it gets the call. */
+    private Channel memberChannel(NodeIdentity meant, String address) {
+        return ports.channels().to(meant, address, Identifications.CLUSTER);
+    }
+
     private Channel replicationChannel(NodeId node, String address) {
         return ports.channels().to(self.withNode(node.name()), address, Identification.BY_HEADERS);
     }
@@ -289,7 +308,13 @@ final class Layers {
         follow(cluster);
         metrics.observeCluster(cluster, cluster::statistics);
         offer(
-                new ClusterGrpcService(cluster, cluster, ports.clock(), ports.planner(), ports.channels()::mismatches),
+                new ClusterGrpcService(
+                        cluster,
+                        cluster,
+                        ports.clock(),
+                        ports.planner(),
+                        ports.channels()::mismatches,
+                        this::memberChannel),
                 this::self);
     }
 

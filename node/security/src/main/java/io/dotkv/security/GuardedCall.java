@@ -3,6 +3,7 @@ package io.dotkv.security;
 import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.proto.node.v1.GetActivityRequest;
 import io.dotkv.proto.security.v1.JoinRequest;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.security.AccessTable.AccessRule;
@@ -213,10 +214,15 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
             control.audit().denied(info(), "INVALID_TOKEN", status.getDescription());
         } else if (rule.level() == AccessLevel.ADMIN
-                || (rule.level() == AccessLevel.OPERATE && caller().kind() == Caller.Kind.USER)
+                || (rule.level() == AccessLevel.OPERATE && caller().kind() == Caller.Kind.USER && !isPolled())
                 || (request instanceof JoinRequest join && control.knows(join.getToken()))) {
             control.audit().called(info(), request, status.getCode().name());
         }
+    }
+
+    /** An open console would displace all other records. */
+    private boolean isPolled() {
+        return request instanceof GetActivityRequest;
     }
 
     private CallInfo info() {

@@ -63,6 +63,15 @@ public sealed interface FeedOperation<R> extends Operation<R> {
         }
     }
 
+    /** Lists the consumer groups that the caller owns, or all for an operator. Any user may ask. */
+    record ListGroups(ListRequest page) implements FeedOperation<Listing<GroupReport>> {
+
+        @Override
+        public List<Access> access() {
+            return List.of();
+        }
+    }
+
     /** Reads what a key held at a wall time. */
     record ReadAt(Key key, long wallMillis, long deadlineNanos) implements FeedOperation<Content> {
 

@@ -88,4 +88,24 @@ public sealed interface LockOperation<R> extends Operation<R> {
             return Optional.of(name);
         }
     }
+
+    /**
+     * A lock that is held.
+     *
+     * @param holders the oldest first
+     * @param waiters how many leases have a place in its queue
+     */
+    record Taken(Bytes name, List<Tenure> holders, int waiters) {}
+
+    /** A holder without its lease. A lease can hold locks of other prefixes, and its id suffices to end it. */
+    record Tenure(String value, long token) {}
+
+    /** Lists the locks that are held. It needs what {@link GetHolders} would need for all of them. */
+    record ListLocks(ListRequest page) implements LockOperation<Listing<Taken>> {
+
+        @Override
+        public List<Access> access() {
+            return List.of(Role.WRITE.on(page.prefix()));
+        }
+    }
 }

@@ -32,6 +32,10 @@ public record Watch(FeedFilter filter, Start start) {
 
     /** Binds tokens and groups to the filter. */
     public long hash() {
+        return hashOf(filter);
+    }
+
+    public static long hashOf(FeedFilter filter) {
         return Hashing.murmur3_128()
                 .newHasher()
                 .putBoolean(filter.mode() == FeedFilter.Mode.STATES)

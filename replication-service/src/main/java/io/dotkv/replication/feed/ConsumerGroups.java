@@ -12,6 +12,7 @@ import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.replication.strict.paxos.Chosen;
+import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Transaction;
 import java.util.List;
@@ -26,8 +27,8 @@ public final class ConsumerGroups {
     private final Supplier<TokenCodec> tokens;
     private final Clock clock;
 
-    /** A consumer that wants to be a member, with the hash of its filter and the partitions that it has keys in. */
-    record Candidate(Watch.InGroup group, String name, long filter, List<PartitionId> partitions) {
+    /** A consumer that wants to be a member, with its filter and the partitions that it has keys in. */
+    record Candidate(Watch.InGroup group, String name, FeedFilter filter, List<PartitionId> partitions) {
         Key row() {
             return KeySpace.CONSUMERS.row(group.name());
         }
@@ -58,7 +59,7 @@ public final class ConsumerGroups {
             return change(who, create, deadlineNanos, created -> join(who, created, deadlineNanos));
         } else if (!known.admits(who.group.user())) {
             return denied();
-        } else if (known.filter() != who.filter) {
+        } else if (known.filter() != Watch.hashOf(who.filter)) {
             return refused("The consumer group watches other keys or in another mode.");
         }
         return change(who, known.join(who.name), deadlineNanos, Result::done);
@@ -101,7 +102,7 @@ public final class ConsumerGroups {
         Optional<Transaction> store;
         try {
             TokenCodec.FeedToken token = tokens.get().feed(text, group.filter());
-            store = group.commit(token.positions(), Generation.decode(token.generation(), name));
+            store = group.commit(token.positions(), Generation.decode(token.generation(), name), clock.wallMillis());
         } catch (TokenCodec.RefusedException e) {
             return Result.refused(e.failure("The commit"));
         } catch (MalformedException e) {

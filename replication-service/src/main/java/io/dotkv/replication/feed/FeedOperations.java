@@ -8,10 +8,12 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.GroupUser;
+import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.api.WatchAnswer;
+import io.dotkv.replication.strict.GroupScan;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.concurrent.CompletionStage;
@@ -20,9 +22,11 @@ import java.util.concurrent.CompletionStage;
 public final class FeedOperations {
 
     private final Feeds feeds;
+    private final GroupScan scan;
     private final Clock clock;
 
-    public FeedOperations(Feeds feeds, Clock clock) {
+    public FeedOperations(Feeds feeds, GroupScan scan, Clock clock) {
+        this.scan = scan;
         this.feeds = feeds;
         this.clock = clock;
     }
@@ -37,6 +41,7 @@ public final class FeedOperations {
                         _ -> new Result.Done<>(true));
             case FeedOperation.DeleteGroup(Bytes group, long deadlineNanos) ->
                 told(feeds.groups().delete(group, deadlineNanos), _ -> new Result.Done<>(true));
+            case FeedOperation.ListGroups(ListRequest page) -> feeds.reports().list(scan, caller, page);
             case FeedOperation.ReadAt(Key key, long wallMillis, long deadlineNanos) ->
                 feeds.readAt(key, wallMillis, deadlineNanos).thenApply(read -> read.flatMap(FeedDelivery::content));
         };

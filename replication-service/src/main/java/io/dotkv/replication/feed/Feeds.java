@@ -55,6 +55,10 @@ public final class Feeds {
         return shared.groups();
     }
 
+    GroupReports reports() {
+        return new GroupReports(port, shared.scheduler(), shared.keys());
+    }
+
     /** A feed that is to be closed, or why there is none. */
     public Result<Feed> open(Watch watch) {
         return open(watch, AnswerSpace.UNLIMITED);
@@ -98,7 +102,7 @@ public final class Feeds {
             Function<PartitionId, Optional<FeedPosition>> start) {
         long nowNanos = port.clock().monotonicNanos();
         Optional<ConsumerGroups.Candidate> member = watch.start() instanceof Watch.InGroup group
-                ? Optional.of(new ConsumerGroups.Candidate(group, shared.keys().newName(), watch.hash(), partitions))
+                ? Optional.of(new ConsumerGroups.Candidate(group, shared.keys().newName(), watch.filter(), partitions))
                 : Optional.empty();
         FeedProgress progress = new FeedProgress(watch.filter(), shared.poller()::source, nowNanos);
         progress.follow(member.isPresent() ? Set.of() : new LinkedHashSet<>(partitions), start);

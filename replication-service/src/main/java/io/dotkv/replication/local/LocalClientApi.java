@@ -18,6 +18,7 @@ import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.backup.BackupOperations;
 import io.dotkv.replication.feed.FeedOperations;
+import io.dotkv.replication.strict.GroupScan;
 import io.dotkv.replication.strict.LockOperations;
 import io.dotkv.replication.strict.StrictOperations;
 import java.util.Optional;
@@ -45,8 +46,9 @@ public final class LocalClientApi implements ClientApi {
     public LocalClientApi(LocalReplication layer, Clock clock) {
         this.layer = layer;
         this.strict = new StrictOperations(layer.strict(), layer);
-        this.locks = new LockOperations(layer.strict());
-        this.feeds = new FeedOperations(layer.feeds(), clock);
+        GroupScan groups = new GroupScan(layer.strict(), layer);
+        this.locks = new LockOperations(layer.strict(), groups);
+        this.feeds = new FeedOperations(layer.feeds(), groups, clock);
         this.backups = new BackupOperations(layer.backups());
     }
 

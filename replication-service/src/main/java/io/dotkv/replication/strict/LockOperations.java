@@ -4,6 +4,7 @@ import static io.dotkv.replication.strict.StrictOperations.told;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Result;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +18,11 @@ public final class LockOperations {
 
     private final Leases leases;
     private final Locks locks;
+    private final GroupScan scan;
     private final Clock clock;
 
-    public LockOperations(StrictKeys keys) {
+    public LockOperations(StrictKeys keys, GroupScan scan) {
+        this.scan = scan;
         this.leases = new Leases(keys);
         this.locks = new Locks(keys, leases);
         this.clock = keys.port().clock();
@@ -41,6 +44,7 @@ public final class LockOperations {
             case LockOperation.Unlock(Bytes name, String lease, long deadlineNanos) ->
                 told(locks.release(name, lease, deadlineNanos), _ -> new Result.Done<>(true));
             case LockOperation.GetHolders(Bytes name, long deadlineNanos) -> locks.holders(name, deadlineNanos);
+            case LockOperation.ListLocks(ListRequest page) -> scan.page(locks.taken(page.deadlineNanos()), page);
         };
     }
 }

@@ -4,6 +4,8 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.LockOperation.Claim;
 import io.dotkv.replication.api.LockOperation.Holder;
+import io.dotkv.replication.api.LockOperation.Taken;
+import io.dotkv.replication.api.LockOperation.Tenure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.route.FailureMessages;
@@ -25,6 +27,9 @@ public final class Locks {
     public static final Key TOKEN_OFFSET = KeySpace.RESTORES.row(Bytes.utf8("tokens"));
 
     private static final int MOST_CALLS = 10_000;
+
+    /** The most that a holder takes in an answer. */
+    private static final int HOLDER_BYTES = 540;
 
     private final StrictKeys keys;
     private final Leases leases;
@@ -69,5 +74,33 @@ public final class Locks {
     /** The holders of a lock, the oldest first. */
     public CompletionStage<Result<List<Holder>>> holders(Bytes name, long deadlineNanos) {
         return Result.then(slots.read(name, deadlineNanos), lock -> Result.done(lock.holders()));
+    }
+
+    /** The query for the locks that are held. */
+    GroupScan.Query<Taken> taken(long deadlineNanos) {
+        return new GroupScan.Query<>(
+                "The list of locks",
+                KeySpace.LOCKS,
+                name -> Result.then(holders(name, deadlineNanos), holders -> taken(name, holders, deadlineNanos)),
+                lock -> lock.name().length()
+                        + (long) HOLDER_BYTES * lock.holders().size());
+    }
+
+    private CompletionStage<Result<List<Taken>>> taken(Bytes name, List<Holder> holders, long deadlineNanos) {
+        if (holders.isEmpty()) {
+            return Result.done(List.of());
+        }
+        List<Tenure> tenures = holders.stream()
+                .map(holder -> new Tenure(holder.value(), holder.token()))
+                .toList();
+        return Result.then(keys.read(KeySpace.WAITERS.row(name), deadlineNanos), queue -> {
+            // A lease gives up its place only after it has got the lock.
+            long waiters = new LockQueue(queue.group())
+                    .places().stream()
+                            .filter(place -> holders.stream()
+                                    .noneMatch(holder -> holder.lease().equals(place.lease())))
+                            .count();
+            return Result.done(List.of(new Taken(name, tenures, (int) waiters)));
+        });
     }
 }

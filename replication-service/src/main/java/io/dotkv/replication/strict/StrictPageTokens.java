@@ -13,7 +13,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The page tokens of one scan of strict keys. A token names the last group that was looked at. That can be a group
+ * The page tokens of one {@link GroupScan}. A token names the last group that was looked at. That can be a group
  * whose keys the caller may not read, so the name is encrypted.
  *
  * <pre>

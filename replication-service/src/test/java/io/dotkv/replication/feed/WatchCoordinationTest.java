@@ -235,7 +235,7 @@ class WatchCoordinationTest {
         ConsumerGroups.Candidate self = joining();
         ConsumerGroup created = new ConsumerGroup(Group.empty(0)
                 .apply(
-                        ConsumerGroup.create(watch.hash(), GroupUser.ANONYMOUS, List.of(ONLY), 0),
+                        ConsumerGroup.create(watch.filter(), GroupUser.ANONYMOUS, List.of(ONLY), 0),
                         TransactionId.of("create")));
         ConsumerGroup joined =
                 new ConsumerGroup(created.keys().apply(created.join(self.name()), TransactionId.of("join")));
@@ -254,7 +254,7 @@ class WatchCoordinationTest {
 
     private ConsumerGroups.Candidate joining() {
         watch = new Watch(statesOf(Bytes.EMPTY), GROUP);
-        ConsumerGroups.Candidate self = new ConsumerGroups.Candidate(GROUP, "me", watch.hash(), List.of(ONLY));
+        ConsumerGroups.Candidate self = new ConsumerGroups.Candidate(GROUP, "me", watch.filter(), List.of(ONLY));
         core = open(Optional.of(self));
         replicaHas(1);
         assertThat(core.step(now)).containsExactly(new Join(self, Optional.empty()));

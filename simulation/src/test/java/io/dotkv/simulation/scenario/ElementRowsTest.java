@@ -33,6 +33,7 @@ import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.api.WatchAnswer;
 import io.dotkv.replication.backup.SavedRows;
 import io.dotkv.replication.feed.FeedOperations;
+import io.dotkv.replication.strict.GroupScan;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -284,7 +285,10 @@ class ElementRowsTest {
             });
             return CompletableFuture.completedFuture(!caughtUp.isDone());
         });
-        var _ = new FeedOperations(n1.replication().feeds(), n1.machine().clock())
+        var _ = new FeedOperations(
+                        n1.replication().feeds(),
+                        new GroupScan(n1.replication().strict(), n1.replication()),
+                        n1.machine().clock())
                 .begin(
                         Principal.ANONYMOUS,
                         new FeedOperation.Follow(

@@ -5,14 +5,16 @@ import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.KeySample;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The number of keys in some replicas. A large sample is reused for a while, because descriptions are polled. */
 final class KeyEstimate {
     private static final int LARGE_SAMPLE_ROWS = 2_000;
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final List<Replica> replicas;
-    private volatile Taken last = new Taken(new KeySample(0, 0), 0);
+    private volatile @Nullable Taken last;
 
     private record Taken(KeySample sample, long atNanos) {}
 
@@ -23,13 +25,23 @@ final class KeyEstimate {
     /** May read the disk. Any thread. */
     long keys(Engine engine, long nowNanos) {
         Taken taken = last;
-        if (taken.sample.rowsRead() < LARGE_SAMPLE_ROWS || nowNanos - taken.atNanos >= REUSE_NANOS) {
-            taken = new Taken(
-                    KeySample.of(
-                            engine, replicas.stream().map(Replica::partition).toList()),
-                    nowNanos);
-            last = taken;
-        }
-        return taken.sample.keys();
+        return taken != null && taken.sample.rowsRead() >= LARGE_SAMPLE_ROWS && nowNanos - taken.atNanos < REUSE_NANOS
+                ? taken.sample.keys()
+                : sample(engine, nowNanos);
+    }
+
+    /** The same for those that ask all day: any sample is reused, and for longer. */
+    long recentKeys(Engine engine, long nowNanos) {
+        Taken taken = last;
+        return taken != null && nowNanos - taken.atNanos < RECENT_NANOS
+                ? taken.sample.keys()
+                : sample(engine, nowNanos);
+    }
+
+    private long sample(Engine engine, long nowNanos) {
+        KeySample sample =
+                KeySample.of(engine, replicas.stream().map(Replica::partition).toList());
+        last = new Taken(sample, nowNanos);
+        return sample.keys();
     }
 }

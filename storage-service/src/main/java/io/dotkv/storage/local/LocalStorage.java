@@ -15,6 +15,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.StorageOverview;
 import io.dotkv.storage.api.StorageStatistics;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
@@ -322,6 +323,12 @@ public final class LocalStorage implements Storage {
                 new StorageDescription.Load(
                         copies.requests(), queued(), engine.freeBytes(), copies.transfers(), engine.room()),
                 StorageDescriber.health(quarantine, engine, loss.sentence()))));
+    }
+
+    /** Refused until the storage has its assignment. */
+    public CompletionStage<Outcome<StorageOverview>> overview(boolean withSizes) {
+        return byReader(state -> Outcome.done(StorageDescriber.overview(
+                state, engine, withSizes, environment.clock().monotonicNanos())));
     }
 
     /** The queues and refusals. Does not wait for a reader, so it also answers under overload. */

@@ -4,6 +4,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.api.StorageOverview;
 import io.dotkv.storage.api.StorageUse;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.hint.HintStore;
@@ -22,6 +23,20 @@ final class StorageDescriber {
     private StorageDescriber() {}
 
     static StorageUse usage(StorageState state, Engine engine) {
+        return new StorageUse(engine.freeBytes(), keysPerPartition(state, engine), sizes(state, engine));
+    }
+
+    static StorageOverview overview(StorageState state, Engine engine, boolean withSizes, long nowNanos) {
+        return new StorageOverview(
+                state.keyEstimate().recentKeys(engine, nowNanos),
+                engine.diskBytes(),
+                engine.freeBytes(),
+                state.held().size(),
+                lags(state.held(), nowNanos),
+                withSizes ? sizes(state, engine) : new TreeMap<>());
+    }
+
+    private static SortedMap<PartitionId, StorageUse.Partition> sizes(StorageState state, Engine engine) {
         SortedMap<PartitionId, StorageUse.Partition> partitions = new TreeMap<>();
         for (Replica replica : state.held()) {
             EngineKeys keys = new EngineKeys(replica.partition());
@@ -29,7 +44,7 @@ final class StorageDescriber {
                     replica.partition(),
                     new StorageUse.Partition(engine.bytesWithin(keys.start(), keys.end()), replica.madeUnder()));
         }
-        return new StorageUse(engine.freeBytes(), keysPerPartition(state, engine), partitions);
+        return partitions;
     }
 
     private static double keysPerPartition(StorageState state, Engine engine) {

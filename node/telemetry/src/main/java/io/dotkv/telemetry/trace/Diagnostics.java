@@ -3,6 +3,8 @@ package io.dotkv.telemetry.trace;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.telemetry.activity.ActivitySurvey;
+import io.dotkv.telemetry.activity.RequestTally;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.LogLevels;
@@ -15,12 +17,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Tracing, the log of slow requests and the live settings of one process. */
+/** Tracing, the log of slow requests, the counts of requests and the live settings of one process. */
 public final class Diagnostics implements AutoCloseable {
     private final LiveSettings live = new LiveSettings();
     private final NodeTracer tracer;
     private final SlowRequestLog slow;
-    private final NodeGrpcService service;
+    private final RequestTally requests;
+    private final Function<ActivitySurvey, BindableService> service;
 
     /**
      * @param storages the channel to the storage of a node, if that is in another process
@@ -42,7 +45,8 @@ public final class Diagnostics implements AutoCloseable {
                 .map(receiver -> new OtlpSpanExporter(receiver, clusterId));
         tracer = new NodeTracer(node, settings.traces(), recent, live, clock, export);
         slow = new SlowRequestLog(settings.logs(), live, clock);
-        service = new NodeGrpcService(node, live, recent, storages);
+        requests = new RequestTally(clock);
+        service = activity -> new NodeGrpcService(node, live, recent, storages, activity);
     }
 
     public LiveSettings live() {
@@ -53,9 +57,13 @@ public final class Diagnostics implements AutoCloseable {
         return tracer;
     }
 
-    /** The service for settings and traces. */
-    public BindableService service() {
-        return service;
+    public RequestTally requests() {
+        return requests;
+    }
+
+    /** The service for settings, traces and activity. */
+    public BindableService service(ActivitySurvey activity) {
+        return service.apply(activity);
     }
 
     /** Traces the operations of clients, and logs the slow ones. */

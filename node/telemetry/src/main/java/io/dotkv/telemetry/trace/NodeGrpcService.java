@@ -1,6 +1,8 @@
 package io.dotkv.telemetry.trace;
 
 import com.google.rpc.Code;
+import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.GetActivityResponse;
 import io.dotkv.proto.node.v1.GetConfigRequest;
 import io.dotkv.proto.node.v1.GetConfigResponse;
 import io.dotkv.proto.node.v1.GetTraceRequest;
@@ -9,12 +11,15 @@ import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.node.v1.SetConfigRequest;
 import io.dotkv.proto.node.v1.SetConfigResponse;
 import io.dotkv.proto.node.v1.TraceSpan;
+import io.dotkv.telemetry.activity.ActivitySurvey;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.wire.ErrorStatus;
 import io.dotkv.wire.UnaryReply;
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.opentelemetry.api.trace.TraceId;
 import java.util.List;
@@ -22,21 +27,31 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Offers the live settings and the recent traces of a process. Handlers never block. */
+/** Offers the live settings, the recent traces and the activity of a process. Handlers never block. */
 final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeGrpcService.class);
     private static final long PEER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String node;
     private final LiveSettings live;
     private final RecentSpans recent;
     private final Function<String, Optional<Channel>> storages;
+    private final ActivitySurvey activity;
 
-    NodeGrpcService(String node, LiveSettings live, RecentSpans recent, Function<String, Optional<Channel>> storages) {
+    NodeGrpcService(
+            String node,
+            LiveSettings live,
+            RecentSpans recent,
+            Function<String, Optional<Channel>> storages,
+            ActivitySurvey activity) {
         this.node = node;
         this.live = live;
         this.recent = recent;
         this.storages = storages;
+        this.activity = activity;
     }
 
     @Override
@@ -81,6 +96,23 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
         var _ = whole.thenAccept(all -> {
             out.onNext(all.build());
             out.onCompleted();
+        });
+    }
+
+    @Override
+    public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> out) {
+        // With a handler, the answer to a cancelled call is dropped instead of thrown back.
+        ((ServerCallStreamObserver<GetActivityResponse>) out).setOnCancelHandler(() -> {});
+        var _ = activity.answer(request).whenComplete((response, defect) -> {
+            if (defect != null) {
+                LOG.error("The activity of the members could not be gathered.", defect);
+                out.onError(Status.INTERNAL
+                        .withDescription("The activity could not be gathered. The log of the node says why.")
+                        .asRuntimeException());
+            } else {
+                out.onNext(response);
+                out.onCompleted();
+            }
         });
     }
 

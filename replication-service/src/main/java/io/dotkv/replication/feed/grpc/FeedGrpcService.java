@@ -7,6 +7,8 @@ import io.dotkv.proto.feed.v1.CommitResponse;
 import io.dotkv.proto.feed.v1.DeleteGroupRequest;
 import io.dotkv.proto.feed.v1.DeleteGroupResponse;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.ListGroupsRequest;
+import io.dotkv.proto.feed.v1.ListGroupsResponse;
 import io.dotkv.proto.feed.v1.ReadAtRequest;
 import io.dotkv.proto.feed.v1.ReadAtResponse;
 import io.dotkv.proto.feed.v1.WatchRequest;
@@ -14,6 +16,7 @@ import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.replication.api.AnswerSink;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.WatchAnswer;
 import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
@@ -40,6 +43,7 @@ public record FeedGrpcService(Rpcs rpcs) implements BindableService {
                 .addMethod(FeedServiceGrpc.getWatchMethod(), rpcs.streaming(this::watch))
                 .addMethod(FeedServiceGrpc.getCommitMethod(), rpcs.unary(this::commit))
                 .addMethod(FeedServiceGrpc.getDeleteGroupMethod(), rpcs.unary(this::deleteGroup))
+                .addMethod(FeedServiceGrpc.getListGroupsMethod(), rpcs.unary(this::listGroups))
                 .addMethod(FeedServiceGrpc.getReadAtMethod(), rpcs.unary(this::readAt))
                 .build();
     }
@@ -64,6 +68,19 @@ public record FeedGrpcService(Rpcs rpcs) implements BindableService {
         return Decoded.write(
                 check.passed(new FeedOperation.DeleteGroup(check.name("group", request.getGroup()), deadlineNanos)),
                 _ -> DeleteGroupResponse.getDefaultInstance());
+    }
+
+    private Decoded<?, ListGroupsResponse> listGroups(ListGroupsRequest request, long deadlineNanos) {
+        RequestCheck check = new RequestCheck("The request");
+        ListRequest page =
+                check.listing(request.getPrefixBytes(), request.getPageSize(), request.getPageToken(), deadlineNanos);
+        return Decoded.read(
+                check.passed(new FeedOperation.ListGroups(page)),
+                groups -> ListGroupsResponse.newBuilder()
+                        .addAllGroups(
+                                groups.items().stream().map(GroupCodec::encode).toList())
+                        .setNextPageToken(groups.next().orElse(""))
+                        .build());
     }
 
     private Decoded<?, ReadAtResponse> readAt(ReadAtRequest request, long deadlineNanos) {

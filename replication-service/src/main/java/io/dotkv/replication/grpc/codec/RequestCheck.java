@@ -9,6 +9,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.proto.replication.v1.Form;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -29,6 +30,8 @@ public final class RequestCheck {
     private static final int ENOUGH_CHARS = 400;
     private static final int MIN_ANSWER_BYTES = 64 << 10;
     private static final int MAX_REQUEST_ID = 64;
+    private static final int USUAL_LISTED = 100;
+    private static final int MOST_LISTED = 256;
     private static final Pattern DOT = Pattern.compile("(\\d{1,9})\\.(\\d{1,9}):(\\d{1,18})");
     private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
 
@@ -180,6 +183,15 @@ public final class RequestCheck {
             wrong(field, "has 1 to " + KeySpace.MAX_KEY_BYTES + " bytes, not " + bytes.length());
         }
         return bytes;
+    }
+
+    /** The fields that the requests for lists of locks and of consumer groups share. */
+    public ListRequest listing(ByteString prefix, int pageSize, String pageToken, long deadlineNanos) {
+        return new ListRequest(
+                value("prefix", prefix, KeySpace.MAX_KEY_BYTES),
+                pageToken,
+                pageSize == 0 ? USUAL_LISTED : atMost("page_size", pageSize, MOST_LISTED),
+                deadlineNanos);
     }
 
     /** An unsigned number up to a limit. */

@@ -8,6 +8,9 @@ import io.dotkv.proto.strict.v1.GrantResponse;
 import io.dotkv.proto.strict.v1.Holder;
 import io.dotkv.proto.strict.v1.KeepAliveRequest;
 import io.dotkv.proto.strict.v1.KeepAliveResponse;
+import io.dotkv.proto.strict.v1.ListLocksRequest;
+import io.dotkv.proto.strict.v1.ListLocksResponse;
+import io.dotkv.proto.strict.v1.ListedLock;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockResponse;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
@@ -15,6 +18,7 @@ import io.dotkv.proto.strict.v1.RevokeRequest;
 import io.dotkv.proto.strict.v1.RevokeResponse;
 import io.dotkv.proto.strict.v1.UnlockRequest;
 import io.dotkv.proto.strict.v1.UnlockResponse;
+import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
@@ -43,6 +47,7 @@ public record LockGrpcService(Rpcs rpcs) implements BindableService {
                 .addMethod(LockServiceGrpc.getLockMethod(), rpcs.unary(lock -> waitNanos(lock, check()), this::lock))
                 .addMethod(LockServiceGrpc.getUnlockMethod(), rpcs.unary(this::unlock))
                 .addMethod(LockServiceGrpc.getGetHoldersMethod(), rpcs.unary(this::getHolders))
+                .addMethod(LockServiceGrpc.getListLocksMethod(), rpcs.unary(this::listLocks))
                 .build();
     }
 
@@ -112,6 +117,26 @@ public record LockGrpcService(Rpcs rpcs) implements BindableService {
                 holders -> GetHoldersResponse.newBuilder()
                         .addAllHolders(encode(holders))
                         .build());
+    }
+
+    private Decoded<?, ListLocksResponse> listLocks(ListLocksRequest request, long deadlineNanos) {
+        RequestCheck check = check();
+        ListRequest page =
+                check.listing(request.getPrefixBytes(), request.getPageSize(), request.getPageToken(), deadlineNanos);
+        return Decoded.read(check.passed(new LockOperation.ListLocks(page)), locks -> {
+            ListLocksResponse.Builder response =
+                    ListLocksResponse.newBuilder().setNextPageToken(locks.next().orElse(""));
+            for (LockOperation.Taken lock : locks.items()) {
+                ListedLock.Builder listed = response.addLocksBuilder()
+                        .setNameBytes(AlgebraCodec.encode(lock.name()))
+                        .setWaiters(lock.waiters());
+                lock.holders()
+                        .forEach(each -> listed.addHoldersBuilder()
+                                .setValue(each.value())
+                                .setToken(each.token()));
+            }
+            return response.build();
+        });
     }
 
     private static List<Holder> encode(List<LockOperation.Holder> holders) {
