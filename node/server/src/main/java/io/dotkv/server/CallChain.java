@@ -78,6 +78,11 @@ public final class CallChain {
         return guarded(layer.service(), chain);
     }
 
+    /** For calls that are made inside the process. They pass only the guard, and the interceptors of the service. */
+    ServerServiceDefinition inProcess(LayerService layer) {
+        return guard.guard(ServerInterceptors.interceptForward(layer.service(), layer.own()));
+    }
+
     /** For a service that belongs to no layer, such as health. */
     ServerServiceDefinition of(BindableService service) {
         return guarded(service, List.of(reflecting));

@@ -1,7 +1,7 @@
 package io.dotkv.server;
 
+import io.dotkv.server.connection.HttpHandlers;
 import io.dotkv.server.connection.HttpPort;
-import io.dotkv.server.http.HttpResponder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -69,10 +70,11 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Opens a port for HTTP/1 on these threads. */
-    public HttpPort listen(InetSocketAddress address, Optional<Supplier<SslContext>> tls, HttpResponder http)
+    public HttpPort listen(
+            InetSocketAddress address, Optional<Supplier<SslContext>> tls, HttpHandlers http, Duration lifetime)
             throws IOException {
         ChannelFactory<ServerChannel> sockets = this::newServerChannel;
-        return new HttpPort(address, new ServerBootstrap().group(workers).channelFactory(sockets), tls, http);
+        return new HttpPort(address, new ServerBootstrap().group(workers).channelFactory(sockets), tls, http, lifetime);
     }
 
     @Override

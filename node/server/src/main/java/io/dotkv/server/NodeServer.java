@@ -9,6 +9,8 @@ import io.dotkv.server.connection.FileLimits;
 import io.dotkv.server.connection.SidePort;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
+import io.dotkv.server.http.HttpResponder;
+import io.dotkv.server.http.HttpRoute;
 import io.dotkv.server.limits.IncomingRequests;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.server.pause.Heartbeat;
@@ -32,11 +34,15 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The gRPC server of a node: the services of its layers, the standard health service, and reflection. */
+/**
+ * The gRPC server of a node: the services of its layers, the standard health service, and reflection. Its port also
+ * speaks HTTP.
+ */
 public final class NodeServer {
     /**
      * The largest message that is taken. Replicas that cannot reach each other may each fill a key to its limit, which
@@ -57,7 +63,9 @@ public final class NodeServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
 
     private final HealthStatusManager health = new HealthStatusManager();
+    private final HttpResponder http = new HealthRoute(this::isServing).responder();
     private final ConnectionGate gate;
+    private final GuardedMethods methods;
     private final EventLoops loops;
     private final ByteBudget unsent;
     private final Clock clock = new SystemClock();
@@ -79,6 +87,7 @@ public final class NodeServer {
         this.gate = newGate(guard, memory, loops.workers());
         this.unsent = new ByteBudget(memory.unsentAnswerBytes());
         this.names = services.stream().map(LayerService::name).toList();
+        IncomingRequests incoming = new IncomingRequests(memory.incomingBytes());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .bossEventLoopGroup(loops.workers())
                 .workerEventLoopGroup(loops.workers())
@@ -94,7 +103,7 @@ public final class NodeServer {
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
                 .keepAliveTime(IDLE_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
-                .addStreamTracerFactory(new IncomingRequests(memory.incomingBytes()));
+                .addStreamTracerFactory(incoming);
         observers.tracers().forEach(builder::addStreamTracerFactory);
         CallChain chain = new CallChain(settings, guard, new HeldCalls(watched), observers, unsent);
         Stream.of(
@@ -106,6 +115,15 @@ public final class NodeServer {
                 .forEach(builder::addService);
         services.stream().map(chain::of).forEach(builder::addService);
         this.server = builder.build();
+        this.methods = new GuardedMethods(
+                Stream.concat(
+                                Stream.of(guard.guard(guard.service().bindService())),
+                                services.stream().map(chain::inProcess))
+                        .flatMap(service -> service.getMethods().stream())
+                        .collect(Collectors.toUnmodifiableMap(
+                                method -> method.getMethodDescriptor().getFullMethodName(), method -> method)),
+                incoming,
+                unsent);
         names.forEach(name -> health.setStatus(name, ServingStatus.SERVING));
         setServing(false);
     }
@@ -125,7 +143,7 @@ public final class NodeServer {
                         guard.connectionsPerAddress(),
                         System::nanoTime),
                 new TurnedAway(LOG::warn, inAMinute),
-                new HealthRoute(() -> serving).responder(),
+                http,
                 guard.certificates().map(own -> own::server),
                 memory.anonymousBytes());
     }
@@ -143,6 +161,19 @@ public final class NodeServer {
                 .channelFactory(sockets)
                 .childOption(ChannelOption.SO_KEEPALIVE, true);
         return new SidePort(address, bootstrap, gate, protocol);
+    }
+
+    /** Gives a route the HTTP requests of the port that no earlier route takes. */
+    public void serve(HttpRoute route) {
+        http.add(route);
+    }
+
+    public GuardedMethods methods() {
+        return methods;
+    }
+
+    private boolean isServing() {
+        return serving;
     }
 
     /** Counts the answers of all protocols that have not gone out. */

@@ -82,9 +82,9 @@ class StrangersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET", "POST", "DELETE"})
-    void aRequestOfHttp1IsToldWhatThePortSpeaks(String method) throws Exception {
+    void aRequestThatNoRouteTakesIsToldWhatThePortSpeaks(String method) throws Exception {
         HttpResponse<String> response = http(method, "/");
-        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.statusCode()).isEqualTo(404);
         assertThat(response.body()).contains("speaks gRPC", "grpcurl -plaintext");
     }
 
@@ -130,7 +130,7 @@ class StrangersTest {
     @Test
     void whatComesInPiecesIsReadAsAWhole() throws Exception {
         assertThat(new String(answerTo(bytes("G"), bytes("ET / HTT"), bytes("P/1.0\r\n\r\n")), StandardCharsets.UTF_8))
-                .startsWith("HTTP/1.1 400 ");
+                .startsWith("HTTP/1.1 404 ");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.setSoTimeout(20_000);
             socket.setTcpNoDelay(true);

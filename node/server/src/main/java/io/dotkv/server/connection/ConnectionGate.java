@@ -1,6 +1,5 @@
 package io.dotkv.server.connection;
 
-import io.dotkv.server.http.HttpResponder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -22,20 +21,20 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final Optional<Supplier<SslContext>> tls;
     private final Connections connections;
     private final TurnedAway turnedAway;
-    private final HttpResponder http;
+    private final HttpHandlers http;
 
     /**
      * A gate to a port.
      *
      * @param turnedAway counts those that are refused
-     * @param http answers those that speak HTTP/1
+     * @param http answers requests that are not gRPC
      * @param tls the newest certificates, if the node has any
      * @param anonymousBytes of the buffers of all connections that have not authenticated
      */
     public ConnectionGate(
             Connections connections,
             TurnedAway turnedAway,
-            HttpResponder http,
+            HttpHandlers http,
             Optional<Supplier<SslContext>> tls,
             long anonymousBytes) {
         this.memory = new AnonymousMemory(anonymousBytes);

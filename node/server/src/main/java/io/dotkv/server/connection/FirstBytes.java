@@ -1,15 +1,12 @@
 package io.dotkv.server.connection;
 
 import io.dotkv.server.connection.TurnedAway.Reason;
-import io.dotkv.server.http.HttpResponder;
 import io.dotkv.tls.TlsFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -32,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the protocol of a connection by its first bytes. A TLS handshake is answered, and then the decrypted bytes
- * decide. The preface of HTTP/2 goes on to the server; HTTP/1 goes to the responder; everything else is
+ * decide. The preface of HTTP/2 goes on to the server; HTTP/1 gets handlers in its place; everything else is
  * closed. Until that is known, what the server writes is held back, and it sees nothing of strangers.
  *
  * <p>Threading: the loop of the connection.
@@ -50,7 +47,7 @@ final class FirstBytes extends ChannelDuplexHandler {
 
     private final OpenConnection connection;
     private final Optional<Supplier<SslContext>> tls;
-    private final HttpResponder http;
+    private final HttpHandlers http;
     private final TurnedAway turnedAway;
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     private final Queue<Object> held = new ArrayDeque<>();
@@ -62,7 +59,7 @@ final class FirstBytes extends ChannelDuplexHandler {
     private record Encryption(SslContext context, SslHandler handler) {}
 
     FirstBytes(
-            OpenConnection connection, Optional<Supplier<SslContext>> tls, HttpResponder http, TurnedAway turnedAway) {
+            OpenConnection connection, Optional<Supplier<SslContext>> tls, HttpHandlers http, TurnedAway turnedAway) {
         this.connection = connection;
         this.tls = tls;
         this.http = http;
@@ -95,11 +92,12 @@ final class FirstBytes extends ChannelDuplexHandler {
         String line = seen.toString(
                 seen.readerIndex(), Math.min(seen.readableBytes(), MAX_REQUEST_LINE_BYTES), StandardCharsets.US_ASCII);
         int end = line.indexOf('\n');
-        if (end >= 0 && HTTP_METHOD.matcher(line.substring(0, end).strip()).matches()) {
-            answer(context, line.substring(0, end).strip());
-        } else if (end >= 0
-                || line.length() == MAX_REQUEST_LINE_BYTES
-                || !HTTP_METHOD.matcher(line).matches()) {
+        boolean isHttp = HTTP_METHOD
+                .matcher(end < 0 ? line : line.substring(0, end).strip())
+                .matches();
+        if (isHttp && (end >= 0 || line.length() == MAX_REQUEST_LINE_BYTES)) {
+            answer(context, end < 0 ? null : line.substring(0, end));
+        } else if (!isHttp) {
             turnAway(context, seen.getUnsignedByte(seen.readerIndex()) == TLS_HANDSHAKE ? Reason.TLS : Reason.OTHER);
         }
     }
@@ -120,15 +118,12 @@ final class FirstBytes extends ChannelDuplexHandler {
     }
 
     private void handOver(ChannelHandlerContext context) {
-        if (encryption != null) {
-            connection.encryptedFor(TlsFiles.peerOf(
-                    encryption.context, encryption.handler.engine().getSession()));
-        }
+        noteEncryption();
         decided = true;
         stopWaiting();
         @Nullable Http2ConnectionHandler http2 = context.pipeline().get(Http2ConnectionHandler.class);
         if (http2 != null) {
-            http2.decoder().frameListener(new FrameLimit(http2.decoder().frameListener(), connection::isTrusted));
+            http2.decoder().frameListener(new FrameLimit(http.http2(connection, http2), connection::isTrusted));
             http2.connection().addListener(new Http2ConnectionAdapter() {
                 @Override
                 public void onGoAwaySent(int lastStream, long error, ByteBuf detail) {
@@ -159,22 +154,36 @@ final class FirstBytes extends ChannelDuplexHandler {
         turnedAway.count(reason, context.channel().remoteAddress());
     }
 
-    /** The handlers of HTTP go before this one, which goes on to keep the server silent. */
-    private void answer(ChannelHandlerContext context, String requestLine) {
+    /**
+     * The handlers of HTTP/1 take the place of the server's, which end their timers as if the connection had closed.
+     *
+     * @param requestLine null if it is long, and has not ended yet
+     */
+    private void answer(ChannelHandlerContext context, @Nullable String requestLine) {
         decided = true;
-        stopWaiting();
-        ChannelHandler entry = new ChannelInboundHandlerAdapter();
-        context.pipeline().addBefore(context.name(), null, entry);
-        http.admit(context.channel(), connection::abort, () -> count(Reason.HTTP_1, context))
-                .forEach(handler -> context.pipeline().addBefore(context.name(), null, handler));
+        noteEncryption();
         ByteBuf first = seen;
         seen = Unpooled.EMPTY_BUFFER;
-        if (!requestLine.contains(" HTTP/")) {
+        boolean isProbe = requestLine != null && !requestLine.endsWith("\r");
+        if (requestLine != null && !requestLine.contains(" HTTP/")) {
             // Without a version, no headers follow.
             first.release();
-            first = Unpooled.copiedBuffer(requestLine + " HTTP/1.0\r\n\r\n", StandardCharsets.US_ASCII);
+            first = Unpooled.copiedBuffer(requestLine.strip() + " HTTP/1.0\r\n\r\n", StandardCharsets.US_ASCII);
         }
-        context.pipeline().context(entry).fireChannelRead(first);
+        context.fireChannelInactive();
+        while (context.pipeline().last() != this) {
+            context.pipeline().removeLast();
+        }
+        http.http1(connection, isProbe).forEach(context.pipeline()::addLast);
+        context.pipeline().remove(this);
+        context.fireChannelRead(first);
+    }
+
+    private void noteEncryption() {
+        if (encryption != null) {
+            connection.encryptedFor(TlsFiles.peerOf(
+                    encryption.context, encryption.handler.engine().getSession()));
+        }
     }
 
     private void turnAway(ChannelHandlerContext context, Reason reason) {

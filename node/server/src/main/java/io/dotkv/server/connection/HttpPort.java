@@ -1,6 +1,5 @@
 package io.dotkv.server.connection;
 
-import io.dotkv.server.http.HttpResponder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -8,19 +7,29 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * A port that speaks HTTP/1 alone, beside that of the node. Nobody authenticates here, and handshakes take the time of
- * the event loops, so with TLS all its connections are throttled as those of strangers.
+ * the event loops, so with TLS all its connections are throttled as those of strangers. A connection has one request
+ * and a limited lifetime, which includes the response. When there are too many, the oldest is closed, so slow clients
+ * cannot keep others out.
  */
 public final class HttpPort implements AutoCloseable {
-    private static final long BUFFER_BYTES = HttpResponder.MAX_CONNECTIONS * (128L << 10);
+    public static final int MAX_CONNECTIONS = 16;
+    public static final Duration LIFETIME = Duration.ofSeconds(10);
+
+    private static final long BUFFER_BYTES = MAX_CONNECTIONS * (128L << 10);
 
     private final AnonymousBudget budget = new AnonymousBudget(System::nanoTime);
     private final AnonymousMemory memory = new AnonymousMemory(BUFFER_BYTES);
+    private final SequencedSet<OpenConnection> open = new LinkedHashSet<>();
     private final Channel listening;
 
     /**
@@ -29,7 +38,11 @@ public final class HttpPort implements AutoCloseable {
      * @throws IOException with the reason why the address cannot be taken
      */
     public HttpPort(
-            InetSocketAddress address, ServerBootstrap loops, Optional<Supplier<SslContext>> tls, HttpResponder http)
+            InetSocketAddress address,
+            ServerBootstrap loops,
+            Optional<Supplier<SslContext>> tls,
+            HttpHandlers http,
+            Duration lifetime)
             throws IOException {
         loops.childHandler(new ChannelInitializer<Channel>() {
             @Override
@@ -38,10 +51,26 @@ public final class HttpPort implements AutoCloseable {
                 tls.ifPresent(newest -> channel.pipeline()
                         .addLast(new AnonymousThrottle(budget, memory, connection))
                         .addLast(newest.get().newHandler(channel.alloc())));
-                http.admit(channel, connection::abort, () -> {}).forEach(channel.pipeline()::addLast);
+                http.http1(connection, true).forEach(channel.pipeline()::addLast);
+                add(connection).ifPresent(OpenConnection::abort);
+                var end = channel.eventLoop().schedule(connection::abort, lifetime.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = channel.closeFuture().addListener(_ -> {
+                    remove(connection);
+                    end.cancel(false);
+                });
             }
         });
         listening = bind(loops, address);
+    }
+
+    /** Returns the one that has to make room. */
+    private synchronized Optional<OpenConnection> add(OpenConnection connection) {
+        open.add(connection);
+        return open.size() > MAX_CONNECTIONS ? Optional.of(open.removeFirst()) : Optional.empty();
+    }
+
+    private synchronized void remove(OpenConnection connection) {
+        open.remove(connection);
     }
 
     static Channel bind(ServerBootstrap loops, InetSocketAddress address) throws IOException {

@@ -160,7 +160,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         return !peer && !busy && !hasCalls();
     }
 
-    /** Notes whether a client of a {@link SidePort} waits for something, which counts as a call. */
+    /** Notes whether a client of HTTP/1 or a {@link SidePort} waits for something, which counts as a call. */
     public void setBusy(boolean now) {
         if (busy != now) {
             busy = now;

@@ -28,7 +28,6 @@ public final class TurnedAway {
     /** Why a connection was turned away. */
     enum Reason {
         TOO_MANY("over the connection limit"),
-        HTTP_1("HTTP/1"),
         TLS("TLS"),
         HANDSHAKE("failed TLS handshake"),
         SILENT("nothing for 10 s"),
@@ -82,7 +81,7 @@ public final class TurnedAway {
                 .collect(Collectors.joining(", "));
         String hint = counts.containsKey(Reason.TOO_MANY)
                 ? "The limits are ulimit -n, --memory-mib and --max-connections-per-address."
-                : "This port speaks gRPC, with TLS if the node has --certs.";
+                : "This port speaks gRPC and HTTP, with TLS if the node has --certs.";
         log.accept("Turned away " + all + (all == 1 ? " connection" : " connections") + " (" + each
                 + "), the last from " + shown(last) + ". " + hint + handshake);
         handshake = "";

@@ -29,15 +29,15 @@ class TurnedAwayTest {
         count(Reason.TLS);
         assertThat(lines)
                 .containsExactly("Turned away 1 connection (TLS 1), the last from [::1]:4711. "
-                        + "This port speaks gRPC, with TLS if the node has --certs.");
+                        + "This port speaks gRPC and HTTP, with TLS if the node has --certs.");
         for (int stranger = 0; stranger < 500; stranger++) {
-            count(Reason.HTTP_1);
+            count(Reason.TLS);
             count(Reason.SILENT);
         }
         assertThat(lines).hasSize(1);
         aMinutePasses();
         assertThat(lines).hasSize(2);
-        assertThat(lines.getLast()).startsWith("Turned away 1000 connections (HTTP/1 500, nothing for 10 s 500)");
+        assertThat(lines.getLast()).startsWith("Turned away 1000 connections (TLS 500, nothing for 10 s 500)");
     }
 
     @Test

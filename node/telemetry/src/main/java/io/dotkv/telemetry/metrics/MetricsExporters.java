@@ -4,7 +4,6 @@ import com.google.common.base.Suppliers;
 import io.dotkv.net.HostPort;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.connection.HttpPort;
-import io.dotkv.server.http.HttpResponder;
 import io.dotkv.telemetry.otlp.OtlpTarget;
 import io.netty.handler.ssl.SslContext;
 import io.opentelemetry.api.metrics.MeterProvider;
@@ -75,7 +74,7 @@ final class MetricsExporters {
             builder.registerMetricReader(reader);
             MetricsRoute route = new MetricsRoute(Suppliers.memoizeWithExpiration(() -> text(reader), REUSE));
             try {
-                server = loops.listen(address.socketAddress(), tls, route.responder(HttpResponder.LIFETIME));
+                server = loops.listen(address.socketAddress(), tls, route.responder(), HttpPort.LIFETIME);
             } catch (IOException e) {
                 throw new IOException("cannot serve metrics on " + address + ": " + e.getMessage()
                         + ". Choose another address with --metrics");

@@ -1,5 +1,7 @@
 package io.dotkv.telemetry.metrics;
 
+import io.dotkv.server.connection.HttpPort;
+import io.dotkv.server.http.HttpExchange;
 import io.dotkv.server.http.HttpResponder;
 import io.dotkv.server.http.HttpRoute;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -10,28 +12,28 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Answers {@code GET /metrics}. Collecting waits for the layers, so it has a thread of its own while it is in use. */
 final class MetricsRoute implements HttpRoute {
+    private static final Logger LOG = LoggerFactory.getLogger(MetricsRoute.class);
+
     private final Supplier<byte[]> text;
 
-    /** It drops the oldest scrape, as the responder does with its connection. */
+    /** It drops the oldest scrape, as the port does with its connection. */
     private final Executor collector = new ThreadPoolExecutor(
             0,
             1,
             1,
             TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(HttpResponder.MAX_CONNECTIONS),
+            new ArrayBlockingQueue<>(HttpPort.MAX_CONNECTIONS),
             Thread.ofPlatform().daemon().name("dotkv-metrics").factory(),
             new ThreadPoolExecutor.DiscardOldestPolicy());
 
@@ -40,17 +42,28 @@ final class MetricsRoute implements HttpRoute {
     }
 
     /** The responder of a port that has only this route. */
-    HttpResponder responder(Duration lifetime) {
+    HttpResponder responder() {
         byte[] explanation = "This port answers GET /metrics only.\n".getBytes(StandardCharsets.UTF_8);
-        return new HttpResponder(List.of(this), request -> response(statusOf(request), explanation), lifetime);
+        return new HttpResponder(this, request -> response(statusOf(request), explanation));
     }
 
     @Override
-    public Optional<CompletionStage<FullHttpResponse>> answer(HttpRequest request) {
-        HttpResponseStatus status = statusOf(request);
-        return status.equals(HttpResponseStatus.OK)
-                ? Optional.of(CompletableFuture.supplyAsync(() -> response(status, text.get()), collector))
-                : Optional.empty();
+    public boolean serve(HttpExchange exchange) {
+        if (!statusOf(exchange.request()).equals(HttpResponseStatus.OK)) {
+            return false;
+        }
+        var _ = CompletableFuture.supplyAsync(text, collector)
+                .whenCompleteAsync(
+                        (page, failure) -> {
+                            if (failure == null) {
+                                exchange.respond(response(HttpResponseStatus.OK, page));
+                            } else {
+                                LOG.debug("The metrics could not be collected.", failure);
+                                exchange.abort();
+                            }
+                        },
+                        exchange.loop());
+        return true;
     }
 
     private static HttpResponseStatus statusOf(HttpRequest request) {

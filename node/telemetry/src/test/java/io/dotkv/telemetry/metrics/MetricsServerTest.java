@@ -7,7 +7,6 @@ import io.dotkv.net.CertificateName;
 import io.dotkv.net.HostPort;
 import io.dotkv.server.EventLoops;
 import io.dotkv.server.connection.HttpPort;
-import io.dotkv.server.http.HttpResponder;
 import io.dotkv.tls.CertificateAuthority;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.TlsFiles;
@@ -49,7 +48,7 @@ class MetricsServerTest {
     private HttpPort server(Optional<Supplier<SslContext>> tls, Duration lifetime, Supplier<byte[]> text)
             throws IOException {
         return loops.listen(
-                new HostPort("127.0.0.1", 0).socketAddress(), tls, new MetricsRoute(text).responder(lifetime));
+                new HostPort("127.0.0.1", 0).socketAddress(), tls, new MetricsRoute(text).responder(), lifetime);
     }
 
     private static Socket connect(HttpPort server) throws IOException {
@@ -82,7 +81,7 @@ class MetricsServerTest {
     void idleConnectionsMakeRoomForAScrape() throws IOException {
         List<Socket> idle = new ArrayList<>();
         try (HttpPort server = server(Optional.empty(), LONG)) {
-            while (idle.size() < HttpResponder.MAX_CONNECTIONS) {
+            while (idle.size() < HttpPort.MAX_CONNECTIONS) {
                 idle.add(connect(server));
             }
 
