@@ -40,6 +40,8 @@
     <module>node/security</module>
     <module>node/telemetry</module>
     <module>node/redis</module>
+    <module>node/http</module>
+    <module>node/console</module>
     <module>node/logging</module>
     <module>simulation</module>
     <module>node-launcher</module>
@@ -228,6 +230,27 @@
         <groupId>io.dotkv</groupId>
         <artifactId>redis</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <!-- ConsolePages and the package.json of the console name these versions too. -->
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>preact</artifactId>
+        <version>10.26.4</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>1.6.30</version>
       </dependency>
       <dependency>
         <groupId>io.dotkv</groupId>

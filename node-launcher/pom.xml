@@ -20,6 +20,14 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>commands</artifactId>
     </dependency>
     <dependency>

@@ -42,6 +42,9 @@
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
+          <!-- With the comments, for the OpenAPI document. -->
+          <outputDescriptorFile>${project.build.outputDirectory}/io/dotkv/proto/descriptors.binpb</outputDescriptorFile>
+          <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>

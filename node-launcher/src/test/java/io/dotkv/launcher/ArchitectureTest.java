@@ -53,6 +53,8 @@ class ArchitectureTest {
         "io.dotkv.security..",
         "io.dotkv.telemetry..",
         "io.dotkv.redis..",
+        "io.dotkv.http..",
+        "io.dotkv.console..",
         "io.dotkv.launcher..",
     };
 
@@ -118,6 +120,8 @@ class ArchitectureTest {
             entry("bench", "proto client cli"),
             entry("server", "kernel proto net wire tls"),
             entry("redis", "kernel commands proto net wire tls storage cluster replication server security"),
+            entry("http", "kernel proto wire server"),
+            entry("console", "server"),
             entry("discovery", "net wire tls"),
             entry("security", "kernel proto net wire tls cluster replication server"),
             entry("telemetry", "kernel proto net wire tls storage gossip cluster replication server security"),
@@ -126,7 +130,7 @@ class ArchitectureTest {
                     "kernel commands storage gossip cluster replication redis node engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
-                    "kernel commands redis proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
+                    "kernel commands redis http console proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
 
     /** They have only generated classes, a resource, or tests. */
     private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "node/logging", "system-tests");

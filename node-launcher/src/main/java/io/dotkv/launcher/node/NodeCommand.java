@@ -158,6 +158,9 @@ public final class NodeCommand implements Callable<Integer> {
     private RedisOptions redis = new RedisOptions();
 
     @Mixin
+    private HttpOptions http = new HttpOptions();
+
+    @Mixin
     private MetricsOptions metrics = new MetricsOptions();
 
     @Option(
@@ -282,6 +285,7 @@ public final class NodeCommand implements Callable<Integer> {
                 metrics.settings(running.contains(Service.REPLICATION)),
                 memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable(), isEmbedded),
                 security.settings(nodeName().name(), listen),
+                http.hosts(),
                 redis.settings(running.contains(Service.REPLICATION), security),
                 redis.keyspaceEvents(),
                 parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));

@@ -52,6 +52,7 @@ import java.util.TreeMap;
  * @param metrics where metrics go
  * @param memory how the memory is divided
  * @param security TLS, authentication and the audit log
+ * @param httpHosts the names under which the node answers HTTP without TLS, besides those of its addresses
  * @param redis the Redis port, if there is one
  * @param keyspaceEvents the classes of keyspace notifications, until a Redis client sets others
  * @param parentPid the process to end with
@@ -73,6 +74,7 @@ record NodeSettings(
         MetricsSettings metrics,
         MemoryPlan memory,
         SecuritySettings security,
+        List<String> httpHosts,
         Optional<RedisChoice> redis,
         String keyspaceEvents,
         OptionalLong parentPid) {
