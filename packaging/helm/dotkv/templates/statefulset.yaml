@@ -77,6 +77,8 @@ spec:
             - --memory-mib={{ int .Values.memoryMiB }}
             {{- if .Values.insecure }}
             - --insecure
+            {{- $service := printf "%s.%s" (include "dotkv.name" .) .Release.Namespace }}
+            - --http-hosts={{ include "dotkv.name" . }},{{ $service }},{{ $service }}.svc,{{ $service }}.svc.{{ .Values.clusterDomain }}
             {{- end }}
             {{- if .Values.tls.authorities }}
             - --audit-log=/var/lib/dotkv/audit

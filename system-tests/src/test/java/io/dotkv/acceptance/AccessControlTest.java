@@ -21,6 +21,7 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.dotkv.http.route.ApiRoute;
 import io.dotkv.launcher.Run;
 import io.dotkv.net.CertificateName;
 import io.dotkv.net.PemReader;
@@ -63,6 +64,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +108,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What each kind of caller may do at one real node with certificates. */
 @Tag("acceptance")
@@ -112,6 +119,23 @@ final class AccessControlTest {
     private static final Set<Status.Code> DENIED =
             EnumSet.of(Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
     private static final Pattern KEY_FIELD = Pattern.compile("(raw_)?(key|prefix)|name|group");
+
+    /** The callers of each level. */
+    private static final Map<String, String> ADMITTED = Map.of(
+            "anyone",
+            "none client reader writer operator admin node",
+            "user",
+            "client reader writer operator admin node",
+            "read",
+            "reader admin node",
+            "write",
+            "writer admin node",
+            "operate",
+            "operator admin node",
+            "admin",
+            "admin node",
+            "node",
+            "node");
 
     @TempDir
     static Path folder;
@@ -283,24 +307,9 @@ final class AccessControlTest {
     /** The request is malformed, so a call that passes the check does nothing. */
     @Test
     void everyRpcAdmitsExactlyTheCallersOfTheTable() throws Exception {
-        Map<String, String> admitted = Map.of(
-                "anyone",
-                "none client reader writer operator admin node",
-                "user",
-                "client reader writer operator admin node",
-                "read",
-                "reader admin node",
-                "write",
-                "writer admin node",
-                "operate",
-                "operator admin node",
-                "admin",
-                "admin node",
-                "node",
-                "node");
         assertThat(rpcs()).hasSizeGreaterThan(80);
         for (var rpc : rpcs().entrySet()) {
-            String allowed = Objects.requireNonNull(admitted.get(levelOf(rpc.getValue())));
+            String allowed = Objects.requireNonNull(ADMITTED.get(levelOf(rpc.getValue())));
             callers.forEach((caller, channel) -> assertThat(
                             call(channel, rpc.getKey(), new byte[] {-1}).getCode())
                     .as("%s calls %s", caller, rpc.getKey())
@@ -312,6 +321,95 @@ final class AccessControlTest {
                                                     ? Status.Code.UNAUTHENTICATED
                                                     : Status.Code.PERMISSION_DENIED)));
         }
+    }
+
+    /** A client that presents the certificate of a folder, if that has one. */
+    private HttpClient browser(String certificates, HttpClient.Version version) throws IOException {
+        SslContextBuilder tls = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(folder.resolve("ca/ca.crt").toFile());
+        if (!certificates.equals("none")) {
+            tls.keyManager(
+                    folder.resolve(certificates + "/tls.crt").toFile(),
+                    folder.resolve(certificates + "/tls.key").toFile());
+        }
+        return HttpClient.newBuilder()
+                .sslContext(((JdkSslContext) tls.build()).context())
+                .version(version)
+                .build();
+    }
+
+    private HttpResponse<String> http(HttpClient client, String line, String body, String... headers) throws Exception {
+        String[] parts = line.split(" ", 2);
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(parts[1].startsWith("/") ? "https://localhost:" + node.port() + parts[1] : parts[1]))
+                .method(parts[0], HttpRequest.BodyPublishers.ofString(body))
+                .timeout(PATIENCE);
+        return client.send(
+                (headers.length == 0 ? request : request.headers(headers)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** The request has an unknown parameter, so one that passes the check does nothing. */
+    @ParameterizedTest
+    @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
+    void everyRouteAdmitsExactlyTheCallersOfItsRpc(HttpClient.Version version) throws Exception {
+        assertThat(ApiRoute.all()).hasSizeGreaterThan(55);
+        for (String caller : List.of("none", "plaintext", "client", "reader", "writer", "operator", "admin")) {
+            String[] headers = caller.equals("admin")
+                    ? new String[] {"Authorization", "Bearer " + secrets.getFirst()}
+                    : new String[0];
+            String origin = caller.equals("plaintext") ? "http://localhost:" + node.port() : "";
+            try (HttpClient client = browser(caller.matches("admin|plaintext") ? "none" : caller, version)) {
+                for (ApiRoute<?, ?> route : ApiRoute.all()) {
+                    String allowed = Objects.requireNonNull(ADMITTED.get(levelOf(ApiRoute.schemaOf(route.rpc()))));
+                    int denied = caller.matches("none|plaintext") ? 401 : 403;
+                    HttpResponse<String> answer = http(
+                            client,
+                            route.method() + " " + origin + route.path().replace(ApiRoute.KEY, "app/k") + "?unknown",
+                            "",
+                            headers);
+                    assertThat(answer.statusCode())
+                            .as("%s calls %s", caller, route)
+                            .isEqualTo(route.path().equals("/v1/demo") ? 404 : allowed.contains(caller) ? 400 : denied);
+                    assertThat(answer.version()).isEqualTo(origin.isEmpty() ? version : HttpClient.Version.HTTP_1_1);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
+    void httpHasThePrefixesTheQuotasAndTheAuditLogOfGrpc(HttpClient.Version version) throws Exception {
+        String name = "web" + version.ordinal();
+        var _ = user(name, "read-write app/");
+        try (HttpClient client = browser(name, version)) {
+            String large = "v".repeat(1 << 20);
+            assertThat(http(client, "PUT /v1/keys/app/audited/" + name, large).statusCode())
+                    .isEqualTo(204);
+            assertThat(http(client, "GET /v1/keys/app/audited/" + name, "").body())
+                    .isEqualTo(large);
+            assertThat(http(client, "GET /v1/watch?key=app/audited/" + name + "&fromBeginning&untilCaughtUp", "")
+                            .body())
+                    .contains(large, "event: end");
+            for (String line : List.of("PUT /v1/keys/apple", "GET /v1/strict/apple", "GET /v1/keys", "GET /v1/watch")) {
+                assertThat(http(client, line, "").body()).as(line).contains("ROLE_MISSING", "NOT_APPLIED");
+            }
+            assertThat(http(client, "GET /v1/keys/app/k", "", "Origin", "https://other.example")
+                            .body())
+                    .contains("FOREIGN_ORIGIN");
+            assertThat(http(client, "GET /v1/whoami", "", "Authorization", "Bearer wrong")
+                            .headers()
+                            .firstValue("www-authenticate"))
+                    .contains("Bearer");
+            manage("user limit " + name + " --requests-per-second 1");
+            http(
+                    client,
+                    "POST /v1/batch/get",
+                    "{\"gets\": [" + "{\"key\": \"app/k\"},".repeat(500) + "{\"key\": \"app/k\"}]}");
+            assertThat(http(client, "GET /v1/keys/app/k", "").statusCode()).isEqualTo(429);
+        }
+        Calls.await(PATIENCE, "the write is recorded", () -> audit("writes").contains("app/audited/" + name));
     }
 
     /** For each field of a message that names a key, at any depth, a message with this key in it. */

@@ -3,6 +3,7 @@ package io.dotkv.launcher.fuzz;
 import com.sun.management.ThreadMXBean;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.transfer.BadLine;
+import io.dotkv.http.codec.Problem;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.redis.resp.BadFrameException;
 import io.dotkv.replication.grpc.codec.FailureException;
@@ -35,6 +36,7 @@ enum FuzzTarget {
     BACKUP(BackupInputs::decode, IOException.class),
     LOAD_FILE(ClientInputs::loadFile, BadLine.class, IOException.class),
     ARGUMENTS(ClientInputs::argument, UsageException.class, TypeConversionException.class),
+    HTTP_REQUESTS(HttpInputs::decode, Problem.class),
     REDIS_REQUESTS(RedisInputs::decode, BadFrameException.class);
 
     static final int MAX_INPUT_BYTES = 4096;
