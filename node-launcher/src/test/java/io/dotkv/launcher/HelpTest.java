@@ -48,7 +48,9 @@ class HelpTest {
         assertThat(help.exitCode()).isZero();
         assertThat(help.err()).isEmpty();
         for (CommandLine.Model.OptionSpec option : found.getCommandSpec().options()) {
-            assertThat(help.out()).contains(option.longestName());
+            assertThat(help.out().contains(option.longestName()))
+                    .as(option.longestName())
+                    .isNotEqualTo(option.hidden());
             assertThat(option.description()).as(option.longestName()).isNotEmpty();
         }
         if (!found.getCommandSpec().usageMessage().hidden()

@@ -1,190 +1,215 @@
 package io.dotkv.launcher.demo;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.process.Child;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.cli.api.process.Readiness;
-import io.dotkv.cli.context.ContextStore;
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.kernel.system.PrivateFiles;
+import io.dotkv.proto.demo.v1.ProcessState;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a cluster of child processes on this machine: starts them, prints examples, reports when one ends, and stops
- * them. It starts none of them again; that is the person's to do.
+ * Runs a cluster of child processes on this machine: starts them, watches them, adds to them, and stops them. It starts
+ * a node again only when it is told to.
  *
- * <p>Threading: {@link #start} and {@link #watch} are called from one thread, {@link #stop} from any.
+ * <p>Threading: {@link #start} and {@link #watch} are called from one thread, the rest from any. Each node is watched
+ * by a thread of its own, because one that is paused does not answer.
  */
 final class Demo {
     private static final long START_SECONDS = 120;
     private static final long STOP_SECONDS = 10;
-    private static final long LOOK_MILLIS = 300;
+    private static final Duration LOOK = Duration.ofMillis(300);
 
     private final Console console;
     private final Program program;
-    private final List<DemoNode> nodes;
-    private final Path logs;
-    private final Map<DemoNode, Child> running = new LinkedHashMap<>();
-    private final List<DemoNode> gone = new ArrayList<>();
+    private final Path folder;
+    private final List<SupervisedNode> nodes = new CopyOnWriteArrayList<>();
+    private final DemoLoad load = new DemoLoad(this::running);
     private final Optional<ProcessHandle> parent = ProcessHandle.current().parent();
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private volatile @Nullable DemoCuts cuts;
+    private @Nullable ControlPort port;
 
-    Demo(Console console, Program program, List<DemoNode> nodes, Path logs) {
+    Demo(Console console, Program program, Path folder) {
         this.console = console;
         this.program = program;
-        this.nodes = List.copyOf(nodes);
-        this.logs = logs;
+        this.folder = folder;
     }
 
     /** Starts the nodes and waits until all serve; false, with the reason said, when one does not. */
-    boolean start() throws IOException, InterruptedException {
-        for (DemoNode node : nodes) {
-            PrivateFiles.createFolders(node.data());
-            launch(node);
-        }
+    boolean start(List<DemoNode> founders) throws IOException, InterruptedException {
+        Map<SupervisedNode, Child> started = launch(founders);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
-        for (Map.Entry<DemoNode, Child> entry : snapshot().entrySet()) {
+        for (Map.Entry<SupervisedNode, Child> entry : started.entrySet()) {
+            DemoNode node = entry.getKey().plan();
             Child child = entry.getValue();
-            if (!Readiness.await(child, entry.getKey().listen(), deadline)) {
+            if (!Readiness.await(child, node.listen(), deadline)) {
                 String what = child.isAlive()
                         ? " did not serve within " + START_SECONDS + " s."
                         : " did not start: it " + child.ending() + ".";
-                console.say(child.name() + what + " The end of its log, " + log(entry.getKey()) + ":");
+                console.say(child.name() + what + " The end of its log, " + node.log() + ":");
                 console.err().println(child.tail());
                 return false;
             }
+            entry.getKey().served();
         }
-        return true;
+        return !started.isEmpty();
     }
 
-    private synchronized void launch(DemoNode node) throws IOException {
+    /** Nodes that an earlier demo has added in this folder hold data, so they start too. They may have left. */
+    private synchronized Map<SupervisedNode, Child> launch(List<DemoNode> founders) throws IOException {
+        Map<SupervisedNode, Child> started = new LinkedHashMap<>();
         if (stopping.getCount() > 0) {
-            List<String> arguments =
-                    node.arguments(nodes, ProcessHandle.current().pid());
-            running.put(node, Child.start(node.name(), log(node), program.command(arguments)));
-        }
-    }
-
-    private synchronized Map<DemoNode, Child> snapshot() {
-        return new LinkedHashMap<>(running);
-    }
-
-    private Path log(DemoNode node) {
-        return logs.resolve(node.name() + ".log");
-    }
-
-    /** Says what runs where and what to try. */
-    void introduce() {
-        PrintStream out = console.out();
-        List<Endpoint> endpoints = nodes.stream().map(DemoNode::localhost).toList();
-        out.println();
-        snapshot()
-                .forEach((node, process) -> out.println("  " + node.name() + " serves on " + node.localhost()
-                        + "  (process " + process.pid() + ", log " + log(node) + ")"));
-        // The examples must not write to the cluster of a context.
-        String dotkv = program.typed() + (new ContextStore(console).selected().isPresent() ? " --context none" : "");
-        section("Try it, in another terminal:", Examples.dotkv(dotkv, endpoints));
-        section("With grpcurl:", Examples.grpcurl(endpoints));
-        List<Integer> redis =
-                nodes.stream().flatMap(node -> node.redisPort().stream()).toList();
-        if (!redis.isEmpty()) {
-            section("With a Redis client:", Examples.redis(redis));
-        }
-        DemoNode victim = nodes.get(nodes.size() / 2);
-        Child child = snapshot().get(victim);
-        if (child != null && nodes.size() > 1) {
-            section(
-                    "Kill a node; the others keep serving:",
-                    Examples.kill(dotkv, endpoints, victim.name(), child.pid()));
-        }
-        out.println();
-        out.println("Ctrl-C stops all of them.");
-        out.flush();
-    }
-
-    private void section(String title, List<String> lines) {
-        console.out().println();
-        console.out().println(title);
-        lines.forEach(line -> console.out().println("  " + line));
-    }
-
-    /** Reports nodes that end and come back, until the demonstration is stopped or its parent goes. */
-    void watch() throws InterruptedException {
-        while (!stopping.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-            if (parent.isPresent() && !parent.get().isAlive()) {
-                return;
+            port = new ControlPort(new DemoControls(this));
+            cuts = new DemoCuts(folder, port.link());
+            founders.forEach(node -> nodes.add(supervised(node)));
+            for (SupervisedNode node : nodes) {
+                started.put(node, node.launch());
             }
-            snapshot().forEach(this::look);
-            gone.removeIf(this::isBack);
+            while (nodes.size() < DemoNode.MOST && Files.exists(markOfAdded("n" + (nodes.size() + 1)))) {
+                var _ = add();
+            }
         }
+        return started;
     }
 
-    private void look(DemoNode node, Child child) {
-        if (child.isAlive() || stopping.getCount() == 0) {
-            return;
+    private Path markOfAdded(String name) {
+        return folder.resolve(name + ".added");
+    }
+
+    /** Starts one more node. */
+    synchronized DemoNode add() throws IOException {
+        if (stopping.getCount() == 0) {
+            throw new IOException("the demo is stopping");
         }
-        forget(node);
-        gone.add(node);
-        List<String> arguments = node.arguments(nodes, ProcessHandle.current().pid());
-        console.out().println();
-        console.out()
-                .println(node.name() + " (process " + child.pid() + ") " + child.ending() + ". Start it again with:");
-        console.out().println("  " + program.typed() + " " + String.join(" ", arguments));
+        SupervisedNode node = supervised(DemoNode.after(plans(), DemoNode::isTaken));
+        Files.writeString(markOfAdded(node.plan().name()), "");
+        var _ = node.launch();
+        nodes.add(node);
+        follow(node);
+        return node.plan();
+    }
+
+    private SupervisedNode supervised(DemoNode node) {
+        return new SupervisedNode(node, program, () -> arguments(node), this::report);
+    }
+
+    private List<String> arguments(DemoNode node) {
+        List<String> arguments =
+                new ArrayList<>(node.arguments(plans(), ProcessHandle.current().pid()));
+        if (System.getenv("DOTKV_REBALANCE_AFTER") == null) {
+            // An added node begins to fill while the person still looks.
+            arguments.addAll(List.of("--rebalance-after", "2s"));
+        }
+        arguments.addAll(List.of("--demo-link", cuts().file().toString()));
+        return arguments;
+    }
+
+    List<SupervisedNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    private List<DemoNode> plans() {
+        return nodes.stream().map(SupervisedNode::plan).toList();
+    }
+
+    private List<Endpoint> running() {
+        return nodes.stream()
+                .filter(node -> node.state() == ProcessState.PROCESS_STATE_RUNNING)
+                .map(node -> node.plan().listen())
+                .toList();
+    }
+
+    DemoLoad load() {
+        return load;
+    }
+
+    private DemoCuts cuts() {
+        return Objects.requireNonNull(cuts);
+    }
+
+    boolean isCutOff(SupervisedNode node) {
+        return cuts().isCutOff(node.plan());
+    }
+
+    void cutOff(SupervisedNode node, boolean isCut) throws IOException {
+        cuts().set(node.plan(), isCut, running());
+        report(node.plan().name() + (isCut ? " is cut off from the other nodes." : " is connected again."));
+    }
+
+    void report(String news) {
+        console.out().println(news);
         console.out().flush();
     }
 
-    private synchronized void forget(DemoNode node) {
-        running.remove(node);
+    /** Reports nodes that end and come back, until the demonstration is stopped or its parent goes. */
+    void watch() {
+        founders().forEach(this::follow);
+        while (goesOn()) {
+            if (parent.isPresent() && !parent.get().isAlive()) {
+                return;
+            }
+        }
     }
 
-    private boolean isBack(DemoNode node) {
-        boolean back = Readiness.serves(node.listen());
-        if (back) {
-            console.out().println(node.name() + " serves again.");
-            console.out().flush();
-        }
-        return back;
+    /** The nodes that {@link #start} has waited for. */
+    List<SupervisedNode> founders() {
+        return nodes.stream().filter(node -> !node.plan().isAdded()).toList();
+    }
+
+    private void follow(SupervisedNode node) {
+        Thread.ofPlatform().daemon().name("demo-" + node.plan().name()).start(() -> {
+            while (goesOn()) {
+                node.look();
+            }
+        });
+    }
+
+    /** Waits a moment. */
+    private boolean goesOn() {
+        return !Uninterruptibles.awaitUninterruptibly(stopping, LOOK);
     }
 
     /**
      * Stops every child, and every node that a person started again by the printed command: asks first, kills after a
-     * while. Does nothing the second time.
+     * while.
      */
     synchronized void stop() {
         stopping.countDown();
-        running.values().forEach(Child::askToStop);
-        List<ProcessHandle> byHand = startedFor(ProcessHandle.current().pid());
-        byHand.forEach(ProcessHandle::destroy);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
-        running.values().forEach(child -> child.awaitStop(deadline));
-        byHand.forEach(node -> Child.awaitStop(node, deadline));
-        running.clear();
-    }
-
-    /** The processes of this machine that were told, by {@code --parent-pid}, to end with the one of this number. */
-    private static List<ProcessHandle> startedFor(long parentPid) {
-        return ProcessHandle.allProcesses()
-                .filter(process -> process.info()
-                        .arguments()
-                        .map(arguments -> names(Arrays.asList(arguments), Long.toString(parentPid)))
-                        .orElse(false))
+        load.stop();
+        List<ProcessHandle> own =
+                nodes.stream().flatMap(node -> node.release().stream()).toList();
+        List<ProcessHandle> all = Stream.concat(own.stream(), Processes.ofThisDemo().stream())
+                .distinct()
                 .toList();
-    }
-
-    private static boolean names(List<String> arguments, String parentPid) {
-        int option = arguments.indexOf("--parent-pid");
-        return option >= 0
-                && option + 1 < arguments.size()
-                && arguments.get(option + 1).equals(parentPid);
+        all.forEach(ProcessHandle::destroy);
+        try {
+            Processes.signal("CONT", all);
+        } catch (IOException | InterruptedException ended) {
+            // A node may have ended already. One that stays paused is killed below.
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
+        all.forEach(node -> Child.awaitStop(node, deadline));
+        if (port != null) {
+            port.close();
+        }
+        if (cuts != null) {
+            cuts.delete();
+        }
     }
 }

@@ -9,9 +9,6 @@ import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.process.Program;
 import io.dotkv.client.call.Endpoint;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +25,7 @@ import picocli.CommandLine.Option;
         name = "demo",
         description = {
             "Starts a cluster on this machine, one process per node, and prints commands to try.",
+            "Its console, in a browser, can kill, pause, cut off and add nodes.",
             "The nodes listen on the loopback address only. Ctrl-C stops all nodes; they also stop when "
                     + "this process ends."
         },
@@ -38,8 +36,6 @@ import picocli.CommandLine.Option;
             "7:internal: a node did not start"
         })
 public final class DemoCommand extends ConsoleCommand {
-    private static final String LOOPBACK = "127.0.0.1";
-    private static final int MOST_NODES = 9;
     private static final int USUAL_PORT = 3001;
     private static final int USUAL_REDIS_PORT = 6381;
 
@@ -81,7 +77,7 @@ public final class DemoCommand extends ConsoleCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         refuse(
-                nodes < 1 || nodes > MOST_NODES || port < 1 || port + nodes > 65_536,
+                nodes < 1 || nodes > DemoNode.MOST || port < 1 || port + nodes > 65_536,
                 "--nodes is 1 to 9, and the ports from --port on must exist");
         refuse(metricsPort < 0 || metricsPort + nodes > 65_536, "the ports from --metrics-port on must exist");
         refuse(
@@ -100,15 +96,13 @@ public final class DemoCommand extends ConsoleCommand {
 
     private boolean areFree(int first, String option) {
         OptionalInt taken = firstTaken(first);
-        taken.ifPresent(each -> console.say("port " + each + " of " + LOOPBACK
+        taken.ifPresent(each -> console.say("port " + each + " of " + DemoNode.LOOPBACK
                 + " is in use, perhaps by another demo; stop it, or choose other ports with " + option + "."));
         return taken.isEmpty();
     }
 
     private OptionalInt firstTaken(int first) {
-        return IntStream.range(first, first + nodes)
-                .filter(DemoCommand::isTaken)
-                .findFirst();
+        return IntStream.range(first, first + nodes).filter(DemoNode::isTaken).findFirst();
     }
 
     /** 0 for none. A demo on other ports is a second one, and leaves the usual Redis ports to the first. */
@@ -132,15 +126,15 @@ public final class DemoCommand extends ConsoleCommand {
         List<DemoNode> plan = plan(nodes, port, folder).stream()
                 .map(node -> with(with(node, "--metrics", metricsPort), "--redis", firstRedis))
                 .toList();
-        Demo demo = new Demo(console, program, plan, folder);
+        Demo demo = new Demo(console, program, folder);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(demo, folder), "demo-end"));
         console.out()
                 .println("Starting " + nodes + (nodes == 1 ? " node" : " nodes") + "; data in " + folder
                         + (data == null ? ", deleted at the end." : "."));
         console.out().flush();
-        boolean started = demo.start();
+        boolean started = demo.start(plan);
         if (started) {
-            demo.introduce();
+            new Introduction(console, program).print(demo.founders());
             demo.watch();
         }
         ended = true;
@@ -164,19 +158,9 @@ public final class DemoCommand extends ConsoleCommand {
         List<DemoNode> plan = new ArrayList<>();
         for (int index = 0; index < nodes; index++) {
             String name = "n" + (index + 1);
-            plan.add(new DemoNode(name, new Endpoint(LOOPBACK, port + index), folder.resolve(name)));
+            plan.add(new DemoNode(name, new Endpoint(DemoNode.LOOPBACK, port + index), folder.resolve(name)));
         }
         return plan;
-    }
-
-    private static boolean isTaken(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK), port));
-            return false;
-        } catch (IOException taken) {
-            return true;
-        }
     }
 
     private void delete(Path folder) {

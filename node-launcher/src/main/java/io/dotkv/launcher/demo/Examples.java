@@ -21,6 +21,11 @@ final class Examples {
                 program + " cluster status" + at);
     }
 
+    static List<String> curl(List<Endpoint> nodes) {
+        String path = "/v1/keys/cart:42";
+        return List.of("curl -X PUT -d '3 apples' " + nodes.getFirst() + path, "curl " + nodes.getLast() + path);
+    }
+
     static List<String> grpcurl(List<Endpoint> nodes) {
         String service = " dotkv.replication.v1.ReplicationService/";
         return List.of(

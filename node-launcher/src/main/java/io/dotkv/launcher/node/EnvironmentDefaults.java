@@ -8,8 +8,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Gives every long option a default from the environment: {@code --data} from {@code DOTKV_DATA}. A flag needs {@code
- * fallbackValue = "true"}, or picocli takes it for the opposite of its variable.
+ * Gives every long option that is not hidden a default from the environment: {@code --data} from {@code DOTKV_DATA}. A
+ * flag needs {@code fallbackValue = "true"}, or picocli takes it for the opposite of its variable.
  */
 public final class EnvironmentDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
@@ -20,7 +20,9 @@ public final class EnvironmentDefaults implements IDefaultValueProvider {
 
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
-        if (argument instanceof OptionSpec option && option.longestName().startsWith("--")) {
+        if (argument instanceof OptionSpec option
+                && !option.hidden()
+                && option.longestName().startsWith("--")) {
             return environment.get(variableOf(option.longestName()));
         }
         return null;

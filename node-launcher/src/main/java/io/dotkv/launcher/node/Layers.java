@@ -18,6 +18,7 @@ import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.launcher.demo.DemoAgent;
 import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly;
@@ -110,6 +111,15 @@ final class Layers {
 
     /** Builds the layers. They answer calls, but begin nothing yet. */
     void build() throws IOException {
+        if (settings.demo().isPresent()) {
+            DemoAgent agent = DemoAgent.start(
+                    settings.demo().get(),
+                    settings.listen().port(),
+                    ports.loops(),
+                    ports.channels().cuts());
+            assembly.onClose(agent::close);
+            offer(agent, this::self);
+        }
         if (settings.runs(Service.STORAGE)) {
             buildStorage();
         }

@@ -202,6 +202,9 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(names = "--parent-pid", paramLabel = "PID", description = "Stop when this process ends.")
     private @Nullable Long parentPid;
 
+    @Mixin
+    private DemoOption demo = new DemoOption();
+
     @Option(
             names = "--check",
             fallbackValue = "true",
@@ -288,8 +291,10 @@ public final class NodeCommand implements Callable<Integer> {
                 http.hosts(),
                 redis.settings(running.contains(Service.REPLICATION), security),
                 redis.keyspaceEvents(),
-                parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid));
+                parentPid == null ? OptionalLong.empty() : OptionalLong.of(parentPid),
+                demo.file());
         kubernetes.check(settings);
+        demo.check(settings);
         return settings;
     }
 

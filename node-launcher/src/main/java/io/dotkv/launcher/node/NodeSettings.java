@@ -56,6 +56,7 @@ import java.util.TreeMap;
  * @param redis the Redis port, if there is one
  * @param keyspaceEvents the classes of keyspace notifications, until a Redis client sets others
  * @param parentPid the process to end with
+ * @param demo the file by which a demo reaches its node
  */
 record NodeSettings(
         Set<Service> services,
@@ -77,7 +78,8 @@ record NodeSettings(
         List<String> httpHosts,
         Optional<RedisChoice> redis,
         String keyspaceEvents,
-        OptionalLong parentPid) {
+        OptionalLong parentPid,
+        Optional<Path> demo) {
     private static final int MIN_KEY_BYTES = 8 << 20;
     private static final int BESIDE_LARGEST_VALUE = 4 << 20;
 

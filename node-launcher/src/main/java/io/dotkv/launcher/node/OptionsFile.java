@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Replaces each argument {@code @FILE} by the words of that file. Blanks and line breaks separate words, quotes keep
@@ -52,10 +53,20 @@ public final class OptionsFile {
             if (!Files.isReadable(file)) {
                 arguments.add(argument);
             } else if (visited.add(file.toAbsolutePath())) {
+                int before = arguments.size();
                 lines(file).forEach(this::add);
+                arguments.subList(before, arguments.size()).forEach(word -> refuseHidden(word, file));
             }
         } catch (IOException | InvalidPathException e) {
             throw new UsageException("the file of options " + argument + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    private void refuseHidden(String word, Path file) {
+        OptionSpec option = node.optionsMap().get(word.split("=", 2)[0]);
+        if (option != null && option.hidden()) {
+            throw new UsageException(
+                    option.longestName() + " cannot stand in a file of options; remove it from " + file);
         }
     }
 

@@ -63,6 +63,14 @@ class ExamplesTest {
     }
 
     @Test
+    void curlWritesAtOneNodeAndReadsAtAnother() {
+        assertThat(Examples.curl(USUAL).stream().map(ShellWords::of))
+                .containsExactly(
+                        List.of("curl", "-X", "PUT", "-d", "3 apples", "localhost:3001/v1/keys/cart:42"),
+                        List.of("curl", "localhost:3003/v1/keys/cart:42"));
+    }
+
+    @Test
     void nodesAreStartedWithEverythingTheyNeed() {
         List<DemoNode> nodes = DemoCommand.plan(3, 3001, Path.of("/data"));
         assertThat(nodes.get(1).arguments(nodes, 99))

@@ -47,8 +47,10 @@ class OptionsDocumentTest {
     @Test
     void thePageHasExactlyTheOptions() {
         assertThat(listed().map(Listed::name))
-                .containsExactlyInAnyOrderElementsOf(
-                        node.options().stream().map(OptionSpec::longestName).toList());
+                .containsExactlyInAnyOrderElementsOf(node.options().stream()
+                        .filter(option -> !option.hidden())
+                        .map(OptionSpec::longestName)
+                        .toList());
     }
 
     @ParameterizedTest

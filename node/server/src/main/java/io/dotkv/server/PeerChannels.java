@@ -45,6 +45,7 @@ public final class PeerChannels implements AutoCloseable {
     private final Set<String> kept = new HashSet<>();
 
     private final Mismatches mismatches = new Mismatches(new SystemClock());
+    private final PeerCuts cuts = new PeerCuts();
     private final EventLoopGroup loops;
     private final Class<? extends Channel> channelType;
     private final WireCompression compression;
@@ -102,6 +103,11 @@ public final class PeerChannels implements AutoCloseable {
         return mismatches.current();
     }
 
+    /** For a demo, which cuts nodes off. */
+    public PeerCuts cuts() {
+        return cuts;
+    }
+
     private synchronized ManagedChannel kept(String address, String name) {
         kept.add(address);
         return shared(address, name);
@@ -122,7 +128,8 @@ public final class PeerChannels implements AutoCloseable {
         // Not forTarget: brackets of an IPv6 address are no part of a target's path.
         return guard.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
                 .eventLoopGroup(loops)
-                .channelFactory(new ConnectTimeout().sockets(channelType), InetSocketAddress.class)
+                .channelFactory(
+                        cuts.sockets(endpoint, new ConnectTimeout().sockets(channelType)), InetSocketAddress.class)
                 .directExecutor()
                 .maxInboundMessageSize(NodeServer.MAX_MESSAGE_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

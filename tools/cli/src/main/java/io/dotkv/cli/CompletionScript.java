@@ -100,8 +100,7 @@ final class CompletionScript {
         words.put("commands", List.copyOf(visible(command).keySet()));
         words.put("flags", names(spec, false));
         words.put("valued", names(spec, true));
-        spec.options()
-                .forEach(option -> Stream.of(option.names()).forEach(name -> words.put(name, candidates(option))));
+        options(spec).forEach(option -> Stream.of(option.names()).forEach(name -> words.put(name, candidates(option))));
         spec.positionalParameters()
                 .forEach(parameter ->
                         words.put(Integer.toString(parameter.index().min()), candidates(parameter)));
@@ -110,8 +109,12 @@ final class CompletionScript {
         visible(command).forEach((name, each) -> words(each, within(path, name), into));
     }
 
+    private static List<OptionSpec> options(CommandSpec spec) {
+        return spec.options().stream().filter(option -> !option.hidden()).toList();
+    }
+
     private static List<String> names(CommandSpec spec, boolean valued) {
-        return spec.options().stream()
+        return options(spec).stream()
                 .filter(option -> (option.arity().max() > 0) == valued)
                 .flatMap(option -> Stream.of(option.names()))
                 .toList();
@@ -137,7 +140,7 @@ final class CompletionScript {
         Map<String, CommandLine> commands = visible(command);
         commands.forEach((name, each) -> into.add(fishLine(
                 here + " 0", "-a " + name, each.getCommandSpec().usageMessage().description())));
-        for (OptionSpec option : spec.options()) {
+        for (OptionSpec option : options(spec)) {
             String names = Stream.of(option.names())
                     .map(name -> name.startsWith("--") ? "-l " + name.substring(2) : "-s " + name.substring(1))
                     .collect(Collectors.joining(" "));
