@@ -1,0 +1,30 @@
+/** @import { Bytes } from "../api/bytes.js" */
+/** @import { Identity } from "../api/types.js" */
+import { startsWith } from "../api/bytes.js";
+
+/** @typedef {ReturnType<typeof accessOf>} Access */
+
+/**
+ * What the caller may do. It only decides what is shown: the node checks every call.
+ * @param {Identity} identity
+ */
+export function accessOf({ caller, grants }) {
+  const user = caller.startsWith("user ") ? caller.slice("user ".length) : undefined;
+  // A node may do everything, and a node that accepts an anonymous caller has no access control.
+  const admin = !user || grants.some((grant) => grant.role === "ADMIN");
+  const prefixes = (/** @type {string} */ role) =>
+    admin
+      ? [""]
+      : [...new Set(grants.filter((g) => [role, "READ_WRITE"].includes(g.role)).map((g) => g.prefix))].sort();
+  const [readable, writable] = [prefixes("READ"), prefixes("WRITE")];
+  return {
+    user,
+    grants,
+    admin,
+    operate: admin || grants.some((grant) => grant.role === "OPERATE"),
+    readable,
+    writable,
+    reads: (/** @type {Bytes} */ key) => readable.some((prefix) => startsWith(key, prefix)),
+    writes: (/** @type {Bytes} */ key) => writable.some((prefix) => startsWith(key, prefix)),
+  };
+}

@@ -1,0 +1,19 @@
+import { get } from "../api/client.js";
+import { useSession } from "../app/session.js";
+import { POLL_MILLIS, useLoad } from "../ui/load.js";
+
+/** The layout can be large, so it is loaded only when it, or the health of a member that moves wait for, changes. */
+export function useLayout() {
+  const { cluster } = useSession();
+  const formed = cluster.phase === "FORMED";
+  const version = [cluster.layoutVersion, ...cluster.members.map((member) => member.health)].join();
+  return useLoad(async (signal) => (formed ? get("/v1/cluster/layout", {}, signal) : undefined), [formed], { version });
+}
+
+/** What the nodes do and hold. It stays undefined without the role operate. */
+export function useActivity() {
+  const { operate } = useSession().access;
+  const load = async (/** @type {AbortSignal} */ signal) =>
+    operate ? get("/v1/cluster/activity", {}, signal) : undefined;
+  return useLoad(load, [operate], { every: operate ? POLL_MILLIS : 0 });
+}

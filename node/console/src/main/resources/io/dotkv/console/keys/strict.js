@@ -1,0 +1,84 @@
+/** @import { Bytes } from "../api/bytes.js" */
+/** @import { Body } from "../api/types.js" */
+/** @import { Target } from "./store.js" */
+import { h } from "preact";
+import { useState } from "preact/hooks";
+import { toArray, toField, valueOf } from "../api/bytes.js";
+import { post } from "../api/client.js";
+import { ActionButton } from "../ui/actions.js";
+import { downloadButton, inline, ValueView } from "../ui/bytes-view.js";
+import { duration, size } from "../ui/format.js";
+import { useLoad } from "../ui/load.js";
+import { badge, card, empty, facts, shown } from "../ui/parts.js";
+import { button, div } from "../ui/tags.js";
+import { Editor } from "./editor.js";
+
+const CHANGED = "The key has changed since it was read. Refresh it, and make your change again.";
+
+/**
+ * @param {NonNullable<Body<"/v1/batch/strict">["operations"]>[number]} operation
+ * @param {string} requestId
+ * @param {string} refusal what to say if its condition does not hold
+ */
+export async function changeStrict(operation, requestId, refusal) {
+  const { result } = await post("/v1/batch/strict", { operations: [operation], requestId });
+  if (result !== "APPLIED") throw new Error(refusal);
+}
+
+/**
+ * A strict key. Each change is a compare-and-set on the version that the user has seen.
+ * @param {{target: Target}} props
+ */
+export function StrictKey({ target }) {
+  const key = String(target.key);
+  const [editing, setEditing] = useState(/** @type {string | undefined} */ (undefined));
+  const loaded = useLoad(async (signal) => {
+    const [entry] = (await post("/v1/batch/strict", { operations: [{ check: { key } }] }, signal)).current;
+    return { ...entry, bytes: valueOf(entry), version: entry.version ?? "0" };
+  }, []);
+  const changed = () => (setEditing(undefined), loaded.reload(), target.changed());
+  return card(
+    inline(key, Infinity),
+    badge("info", "Strict"),
+    shown(loaded, ({ bytes, version, ttl }) => {
+      if (editing) {
+        /** @type {(value: Bytes, next: string | undefined, requestId: string) => Promise<void>} */
+        const save = async (value, next, requestId) => {
+          const put = { key, ...toField("value", value), ttl: next ?? ttl, onlyIf: { version: editing } };
+          await changeStrict({ put }, requestId, CHANGED).then(changed);
+        };
+        return h(Editor, {
+          name: "Value",
+          verb: "Save",
+          value: () => bytes,
+          expires: Boolean(ttl),
+          cancel: changed,
+          save,
+        });
+      }
+      if (version === "0") return empty("This key has no value");
+      return [
+        h(ValueView, { bytes }),
+        facts([
+          ["Size", size(toArray(bytes).length)],
+          ["Version", version],
+          ["Expires", ttl ? `in ${duration(parseFloat(ttl) * 1000)}` : "never"],
+        ]),
+        div(
+          { class: "row" },
+          target.writable && button({ onClick: () => setEditing(version) }, "Edit"),
+          downloadButton(bytes),
+          button({ onClick: loaded.reload }, "Refresh"),
+          target.writable &&
+            h(ActionButton, {
+              label: "Delete",
+              class: "danger",
+              ask: { title: "Delete this key?", text: [inline(key), " loses its value for good."], verb: "Delete" },
+              done: "Deleted",
+              run: (id) => changeStrict({ delete: { key, onlyIf: { version } } }, id, CHANGED).then(changed),
+            }),
+        ),
+      ];
+    }),
+  );
+}

@@ -1,0 +1,39 @@
+import { h } from "preact";
+import { useSession } from "../app/session.js";
+import { useActivity, useLayout } from "../cluster/state.js";
+import { hint, note } from "../ui/parts.js";
+import { div, h1, p, path, svg } from "../ui/tags.js";
+import { Charts } from "./charts.js";
+import { demoBar } from "./demo.js";
+import { Nodes } from "./nodes.js";
+import { PartitionMap } from "./partitions.js";
+import { verdictOf } from "./verdict.js";
+
+const CHECK = "M6 12.5l4 4 8-9";
+const EXCLAMATION = "M12 6v7.5m0 4v.1";
+
+export function Overview() {
+  const session = useSession();
+  const { cluster, access, lost } = session;
+  const layout = useLayout();
+  const activity = useActivity();
+  const { tone, sentence, advice } = lost
+    ? { tone: "plain", sentence: "The state of the cluster is unknown.", advice: "This is what was last heard." }
+    : verdictOf(cluster);
+  const mark = tone === "good" || tone === "info" ? CHECK : EXCLAMATION;
+  const problem = activity.problem ?? layout.problem;
+  return div(
+    { class: "stack wide" },
+    div(
+      { class: `verdict ${tone}` },
+      svg({ class: "icon", viewBox: "0 0 24 24", "aria-hidden": true }, path({ d: mark })),
+      div({ "aria-live": "polite" }, h1(sentence), p(advice)),
+    ),
+    demoBar(session),
+    problem && !problem.lost && note("bad", p(problem.message)),
+    access.operate && h(Charts, { activity: activity.data }),
+    h(Nodes, { activity: activity.data }),
+    layout.data && h(PartitionMap, { cluster, layout: layout.data }),
+    !access.operate && hint("Charts, sizes and lag need the role operate."),
+  );
+}

@@ -1,0 +1,108 @@
+// These tests change the members of the demo, so they run last, and in this order.
+/** @import { Page } from "playwright-core" */
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { answer, assertAccessible, fill, launch, open, press, see } from "./browser.js";
+import { setting, valuesOf } from "./nodes.js";
+
+const node = setting("CONSOLE_DEMO");
+const browser = await launch();
+after(() => browser.close());
+
+/**
+ * @param {Page} page
+ * @param {string} name
+ */
+const go = (page, name) =>
+  page.getByRole("navigation", { name: "Views", exact: true }).getByRole("link", { name }).click();
+
+/**
+ * @param {Page} page
+ * @param {string} value
+ */
+async function save(page, value) {
+  await press(page, "Edit");
+  await fill(page, "Value", value);
+  await press(page, "Save");
+  await page.locator("pre", { hasText: value }).waitFor();
+}
+
+test("writes on both sides of a cut become siblings, which the form merges", async () => {
+  const key = "#/keys?key=basket";
+  const here = await open(browser, `${node}/#/keys`);
+  await here.page.getByLabel("Write at").selectOption("ALL");
+  await here.page.getByRole("link", { name: "New key" }).click();
+  await fill(here.page, "Key", "basket");
+  await fill(here.page, "Value", "bread");
+  await press(here.page, "Create");
+  await see(here.page, "Read from");
+  await here.page.getByLabel("Write at").selectOption("QUORUM");
+
+  await go(here.page, "Overview");
+  const other = await here.page.getByRole("link", { name: "n3", exact: true }).getAttribute("href");
+  const there = await open(browser, `${new URL(other ?? "").origin}/#/keys`, { expected: /50[34].*v1\/keys/ });
+  await there.page.getByLabel("Read at").selectOption("ONE");
+  await there.page.getByLabel("Write at").selectOption("ONE");
+  await there.page.getByRole("link", { name: "basket" }).click();
+  await press(here.page, "Cut off n3");
+  await see(here.page, "n3 is down, but all data is readable and writable at QUORUM.");
+  await assertAccessible(here.page);
+  await save(there.page, "bread and pears");
+  await here.page.goto(`${node}/${key}`);
+  await save(here.page, "bread and apples");
+  await go(there.page, "Overview");
+  await see(there.page, "n1 and n2 are down: 256 of 256 partitions cannot serve QUORUM.");
+  await press(there.page, "Reconnect n3");
+  await see(there.page, "The cluster is well.");
+  await there.close();
+
+  await see(here.page, "2 siblings.");
+  assert.deepEqual((await here.page.locator(".siblings pre").allInnerTexts()).sort(), [
+    "bread and apples",
+    "bread and pears",
+  ]);
+  await fill(here.page, "Merged value", "bread, apples and pears");
+  await press(here.page, "Merge 2 siblings");
+  await here.page.locator("pre", { hasText: "bread, apples and pears" }).waitFor();
+  assert.deepEqual(
+    (await valuesOf(node, "basket")).map(({ bytes }) => String(bytes)),
+    ["bread, apples and pears"],
+  );
+  await here.close();
+});
+
+test("a planned node joins and fills, and its leave asks first and can be taken back", async () => {
+  const { page, close } = await open(browser, `${node}/#/cluster`);
+  await press(page, "Plan");
+  await see(page, "192 partitions would move.");
+  await press(page, "Add a node");
+  await see(page, /^\d+ partitions move\.$/);
+  await page.getByRole("img", { name: "n4 has 192 of 256 partitions" }).waitFor();
+  await see(page, "No partition moves.");
+  // The cells are the node, its state, zone, address, capacity, partitions and keys.
+  await page.getByRole("row", { name: /^n4 Up – \S+ 1 192 [1-9]/ }).waitFor();
+
+  await press(page, "Pause moves");
+  await see(page, "Resume moves");
+  await page.getByLabel("Change", { exact: true }).selectOption("Let a node leave");
+  await page.getByLabel("Member", { exact: true }).selectOption("n4");
+  await press(page, "Plan");
+  await press(page, "Let n4 leave");
+  await answer(page, "Leave");
+  await press(page, "Keep n4");
+  await see(page, "n4 stays");
+  await close();
+});
+
+test("the console says that it has lost a paused node, and links to another that resumes it", async () => {
+  const { page, close } = await open(browser, node);
+  await press(page, "Pause n1");
+  await see(page, "The console has lost n1.");
+  await see(page, "The state of the cluster is unknown.");
+  await assertAccessible(page);
+  const other = await open(browser, (await page.getByRole("link", { name: "Open n2" }).getAttribute("href")) ?? "");
+  await press(other.page, "Resume n1");
+  await page.getByText("The console has lost n1.").waitFor({ state: "detached" });
+  await other.close();
+  await close();
+});

@@ -1,0 +1,122 @@
+import assert from "node:assert/strict";
+import { after, afterEach, test } from "node:test";
+import { answer, fill, launch, open, press, see } from "./browser.js";
+import { call, putAll, setting, valuesOf } from "./nodes.js";
+
+const node = setting("CONSOLE_DEMO");
+const browser = await launch();
+const { page, errors } = await open(browser, node, { expected: /v1\/watch|ERR_FAILED.*v1\/types/ });
+afterEach(() => assert.deepEqual(errors.splice(0), []));
+after(() => browser.close());
+
+/** @param {Record<string, string>} params */
+const visit = (params) => page.goto(`${node}/#/keys?${new URLSearchParams(params)}`);
+
+/** @param {string} text */
+async function append(text) {
+  await press(page, "Edit");
+  await page.getByLabel("Value", { exact: true }).press("Control+End");
+  await page.keyboard.insertText(text);
+  await press(page, "Save");
+  await page.getByRole("button", { name: "Edit", exact: true }).waitFor();
+}
+
+test("an edit keeps the expiry and all other bytes, also of a value that is shown cut off", async () => {
+  const values = {
+    lines: Buffer.from("\ufeff\nunix\nwindows\r\nmac\r\\x41\t"),
+    binary: Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
+    large: Buffer.from("\n0123456789 é 😀 \\n".repeat(2000)),
+  };
+  for (const [name, bytes] of Object.entries(values)) {
+    const key = `test/${name}`;
+    await putAll(node, [{ key, rawValue: bytes.toString("base64"), ttl: "3600s" }]);
+    const [{ expiresAt }] = await valuesOf(node, key);
+    await visit({ key });
+    await page.getByRole("heading", { name: key }).waitFor();
+    if (name === "large") await see(page, /This is the first .* of 44 kB/);
+    await append("!");
+    assert.deepEqual(await valuesOf(node, key), [{ bytes: Buffer.concat([bytes, Buffer.from("!")]), expiresAt }]);
+  }
+});
+
+test("a binary key can be created, found, given an expiry, and deleted after a question", async () => {
+  const key = Buffer.from("test/\xff +%#/..", "latin1");
+  await visit({ new: "1", prefix: "test/\\xff" });
+  await fill(page, "Key", "test/\\xff +%#/..");
+  await fill(page, "Value", "odd");
+  await press(page, "Create");
+  await page.getByRole("link", { name: "test/\\xff +%#/.." }).click();
+  await see(page, "Read from");
+  await fill(page, "Time to live", "3h");
+  await press(page, "Set expiry");
+  await see(page, /^in 3 h$/);
+  await press(page, "Delete");
+  await answer(page, "Cancel");
+  assert.equal((await valuesOf(node, key)).length, 1);
+  await press(page, "Delete");
+  await answer(page, "Delete");
+  await see(page, "This key has no value");
+  assert.deepEqual(await valuesOf(node, key), []);
+});
+
+test("keys are listed in pages, and one without a history says so", async () => {
+  await putAll(
+    node,
+    Array.from({ length: 60 }, (_, i) => ({ key: `test/page/${100 + i}`, value: "" })),
+  );
+  await visit({});
+  await fill(page, "Prefix", "test/page/");
+  await press(page, "Search");
+  await see(page, "test/page/149");
+  assert.equal(await page.locator(".keys li").count(), 50);
+  await press(page, "Next");
+  await page.getByRole("link", { name: "test/page/159" }).click();
+  await page.getByRole("link", { name: "History" }).click();
+  await see(page, "No history is kept for this key");
+});
+
+test("a hash can be created and changed field by field", async () => {
+  await visit({ new: "1" });
+  await fill(page, "Key", "test/hash");
+  await page.getByLabel("Type").selectOption("Hash");
+  await fill(page, "Field", "first");
+  await press(page, "Create");
+  await see(page, "1 element");
+  await fill(page, "Field", "second");
+  await fill(page, "Value", "2");
+  await press(page, "Put");
+  await press(page, "Remove first");
+  await see(page, "2 elements");
+  await answer(page, "Remove");
+  await see(page, "1 element");
+  const { elements } = await call(`${node}/v1/collections/scan?key=test/hash&kind=HASH`);
+  assert.deepEqual(elements, [{ member: "second", value: "2" }]);
+});
+
+test("a write whose answer is lost has an unknown outcome, and its retry counts once", async () => {
+  await call(`${node}/v1/types`, { key: "test/counter", counter: { add: "700" } });
+  await visit({ key: "test/counter" });
+  await fill(page, "Amount", "5");
+  await page.route("**/v1/types", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await press(page, "Add");
+  await see(page, "The outcome is unknown");
+  const retried = page.waitForResponse("**/v1/types");
+  await press(page, "Retry the same change");
+  assert.ok((await retried).ok());
+  assert.equal((await call(`${node}/v1/types?key=test/counter`)).content.counter.value, "705");
+});
+
+test("a strict key is not saved over a change that the user has not seen", async () => {
+  const write = (/** @type {string} */ value) =>
+    call(`${node}/v1/batch/strict`, { operations: [{ put: { key: "test/strict", value } }] });
+  await write("first");
+  await visit({ in: "strict", key: "test/strict" });
+  await press(page, "Edit");
+  await write("second");
+  await press(page, "Save");
+  await see(page, "The key has changed since it was read");
+  await press(page, "Cancel");
+  await see(page, /^second$/);
+  await append("!");
+  await see(page, /^second!$/);
+});

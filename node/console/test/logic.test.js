@@ -1,0 +1,48 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { escaped, fromArray, toArray, unescaped } from "../src/main/resources/io/dotkv/console/api/bytes.js";
+import { accessOf } from "../src/main/resources/io/dotkv/console/app/access.js";
+import { ratesBetween } from "../src/main/resources/io/dotkv/console/overview/rates.js";
+
+test("all pairs of bytes survive their escapes", () => {
+  for (let pair = 0; pair < 65536; pair++) {
+    const array = Uint8Array.of(pair >> 8, pair & 255);
+    assert.equal(toArray(unescaped(escaped(fromArray(array), true))).join(), array.join());
+  }
+  for (const invalid of ["\\", "\\q", "\\x4"]) assert.throws(() => unescaped(invalid), /backslash/);
+});
+
+test("roles cover their prefixes, and operate no key", () => {
+  const grants = /** @type {const} */ ([
+    { role: "READ", prefix: "a/" },
+    { role: "READ_WRITE", prefix: "a/b" },
+    { role: "OPERATE", prefix: "" },
+  ]);
+  const access = accessOf({ caller: "user ann", grants: [...grants] });
+  const keys = ["a", "a/", "a/b", Uint8Array.of(97, 47, 255)];
+  assert.deepEqual(keys.map(access.reads), [false, true, true, true]);
+  assert.deepEqual(keys.map(access.writes), [false, false, true, false]);
+  assert.deepEqual([access.operate, access.admin], [true, false]);
+});
+
+test("rates sum over the nodes, and leave out one that has restarted", () => {
+  /** @param {number[][]} nodes the uptime of each, and its reads in the two buckets */
+  const activity = (...nodes) => ({
+    latencyBoundsMicros: [1000, 3000],
+    nodes: nodes.map(([uptime, fast, slow], i) => ({
+      node: `n${i}`,
+      state: /** @type {const} */ ("ACTIVITY_STATE_ANSWERED"),
+      requests: {
+        uptimeMillis: `${uptime}`,
+        reads: `${fast + slow}`,
+        writes: "0",
+        failures: "0",
+        latencyCounts: [`${fast}`, `${slow}`, "0"],
+      },
+    })),
+  });
+  const before = activity([1000, 10, 0], [5000, 0, 0], [9000, 7, 7]);
+  const after = activity([3000, 60, 0], [6000, 0, 50], [100, 900, 0]);
+  assert.deepEqual(ratesBetween(before, after), { reads: 75, writes: 0, failures: 0, p50: 1, p99: 2.96 });
+  assert.equal(ratesBetween(after, after), undefined);
+});
