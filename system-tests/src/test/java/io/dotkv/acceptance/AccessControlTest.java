@@ -26,11 +26,14 @@ import io.dotkv.launcher.Run;
 import io.dotkv.net.CertificateName;
 import io.dotkv.net.PemReader;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
+import io.dotkv.proto.cluster.v1.DecommissionRequest;
 import io.dotkv.proto.cluster.v1.ProbeRequest;
 import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
+import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
@@ -731,6 +734,12 @@ final class AccessControlTest {
         var _ = user("denied", "write app/");
         run(6, "put forbidden confidential --certs ~/denied");
         run(0, "cluster status --certs ~/operator");
+        var _ = NodeServiceGrpc.newBlockingStub(caller("operator"))
+                .getActivity(GetActivityRequest.getDefaultInstance());
+        assertThatThrownBy(() -> ClusterServiceGrpc.newBlockingStub(caller("admin"))
+                        .decommission(
+                                DecommissionRequest.newBuilder().setNode("n9").build()))
+                .hasMessageContaining("no member");
         run(6, "token revoke " + secrets.getFirst() + " --certs ~/n1");
         Calls.await(
                 PATIENCE,
@@ -738,7 +747,10 @@ final class AccessControlTest {
                 () -> audit("writes").contains("app/audited")
                         && audit("denied").contains("forbidden")
                         && audit("calls").contains("revoke_token: \\\"..."));
-        assertThat(audit("calls")).contains("user operator", "create_user");
+        assertThat(audit("calls"))
+                .contains("user operator", "create_user")
+                .containsPattern("user admin.*Decommission.*n9")
+                .doesNotContainPattern("GetActivity.*OK");
         assertThat(audit("writes") + audit("denied") + audit("calls") + node.logLines() + manage("token list -o json"))
                 .doesNotContain("confidential", Secrets.hash(secrets.getFirst()))
                 .doesNotContain(secrets);

@@ -2,8 +2,12 @@ package io.dotkv.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.NodeActivity;
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.Consistency;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +46,16 @@ final class SplitDeploymentTest {
             Calls.put(coordinator, "key", "through the third process");
             assertThat(Calls.values(Calls.get(member, "key", Consistency.QUORUM)))
                     .containsExactly("through the third process");
+
+            Calls.await("the coordinator sees its own write, and the key in the storage of n1", () -> {
+                List<NodeActivity> nodes = NodeServiceGrpc.newBlockingStub(coordinator.channel())
+                        .getActivity(GetActivityRequest.getDefaultInstance())
+                        .getNodesList();
+                assertThat(nodes).extracting(NodeActivity::getNode).containsExactly("n1", "r1");
+                return nodes.getFirst().getData().getKeysEstimate() == 1
+                        && nodes.getFirst().getRequests().getReads() > 0
+                        && nodes.getLast().getRequests().getWrites() > 0;
+            });
 
             storage.kill();
             storage.start();

@@ -14,6 +14,8 @@ import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
+import io.dotkv.proto.cluster.v1.DecommissionRequest;
+import io.dotkv.proto.cluster.v1.DecommissionResponse;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutRequest;
@@ -32,6 +34,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,6 +145,55 @@ class ClusterOverGrpcTest {
                         LeaveForGoodRequest.newBuilder().setCancel(true).build()))
                 .isEqualTo(leaving);
         Until.isTrue("n2 stays", () -> !describe(two).getMembers(1).getLeaving());
+    }
+
+    @Test
+    void aMemberIsDecommissionedThroughAnotherAndNobodyElseLeaves() throws Exception {
+        InProcessNode one = node(1, 2);
+        InProcessNode two = node(2, 2);
+        Until.isTrue(
+                "formed",
+                () -> view(one).living().cardinality() == 2
+                        && view(two).living().cardinality() == 2);
+        DecommissionRequest.Builder n1 = DecommissionRequest.newBuilder().setNode("n1");
+        Function<DecommissionRequest.Builder, DecommissionResponse> ask =
+                request -> stub(two, 2).decommission(request.build());
+
+        assertThat(ask.apply(n1).getNode()).isEqualTo("n1");
+        Until.isTrue("n1 leaves", () -> describe(two).getMembers(0).getLeaving());
+        assertThat(describe(two).getMembers(1).getLeaving()).isFalse();
+        Until.isTrue("n1 knows", () -> view(one).agreement().equals(view(two).agreement()));
+        assertThatThrownBy(() -> stub(one, 1)
+                        .decommission(
+                                DecommissionRequest.newBuilder().setNode("n2").build()))
+                .hasMessageContaining("FAILED_PRECONDITION: no other member can hold the partitions of n2");
+
+        one.close();
+        Until.isTrue("n1 is down", () -> view(two).living().cardinality() == 1);
+        assertThatThrownBy(() -> ask.apply(n1)).hasMessageContaining("FAILED_PRECONDITION: n1 is down");
+    }
+
+    @Test
+    void aDecommissionCanBeCancelledAndNeedsAMember() throws Exception {
+        InProcessNode one = node(1, 2);
+        InProcessNode two = node(2, 2);
+        Until.isTrue(
+                "formed",
+                () -> view(one).living().cardinality() == 2
+                        && view(two).living().cardinality() == 2);
+        DecommissionRequest.Builder request = DecommissionRequest.newBuilder();
+        assertThatThrownBy(() -> stub(two, 2).decommission(request.build())).hasMessageContaining("INVALID_ARGUMENT");
+        assertThatThrownBy(() -> stub(two, 2).decommission(request.setNode("n9").build()))
+                .hasMessageContaining("FAILED_PRECONDITION: n9 is no member");
+
+        DecommissionResponse leaving =
+                stub(two, 2).decommission(request.setNode("n2").build());
+        Until.isTrue("n2 leaves", () -> describe(two).getMembers(1).getLeaving());
+        assertThat(stub(one, 1).decommission(request.setCancel(true).build())).isEqualTo(leaving);
+        Until.isTrue("n2 stays", () -> !describe(two).getMembers(1).getLeaving());
+        assertThatThrownBy(
+                        () -> stub(one, 1).decommission(request.setForce(true).build()))
+                .hasMessageContaining("INVALID_ARGUMENT: cancel cannot be combined with force");
     }
 
     private static GetClusterResponse describe(InProcessNode node) {

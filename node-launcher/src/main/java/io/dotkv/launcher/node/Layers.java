@@ -142,7 +142,7 @@ final class Layers {
 
     private ActivitySurvey activity() {
         OwnActivity own = new OwnActivity(
-                settings.name().name(),
+                settings.name(),
                 Optional.ofNullable(replication).map(_ -> diagnostics.requests()),
                 Optional.ofNullable(storage).map(local -> local::overview),
                 ports.clock());

@@ -3,10 +3,17 @@ package io.dotkv.client.feeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterators;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.data.StrictEntry;
 import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.ListGroupsRequest;
+import io.dotkv.proto.feed.v1.ListedGroup;
+import io.dotkv.proto.feed.v1.Mode;
+import io.dotkv.proto.feed.v1.WatchRequest;
+import io.dotkv.proto.feed.v1.WatchedKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,5 +104,31 @@ class FeedsTest {
                             RefusedException.class,
                             refusal -> assertThat(refusal.reason()).isEqualTo("NO_HISTORY"));
         }
+    }
+
+    @Test
+    void theListOfGroupsSaysWhatTheyWatchAndWhenTheyCommitted() {
+        var feeds = FeedServiceGrpc.newBlockingStub(SharedNode.channel());
+        WatchRequest.Builder watch = WatchRequest.newBuilder().setUntilCaughtUp(true);
+        var answers =
+                feeds.watch(watch.setPrefix("orders/").setGroup(prefix + "a").build());
+        db.feeds().commit(prefix + "a", Iterators.getLast(answers).getToken());
+        feeds.watch(watch.setKey("{t}k").setStrict(true).setGroup(prefix + "b").build())
+                .forEachRemaining(_ -> {});
+
+        ListGroupsRequest.Builder request = ListGroupsRequest.newBuilder().setPrefix(prefix);
+        List<ListedGroup> groups = feeds.listGroups(request.build()).getGroupsList();
+
+        WatchedKeys.Builder keys = WatchedKeys.newBuilder().setMode(Mode.STATES);
+        assertThat(groups).extracting(ListedGroup::getName).containsExactly(prefix + "a", prefix + "b");
+        assertThat(groups)
+                .extracting(ListedGroup::getWatches)
+                .containsExactly(
+                        keys.setPrefix("orders/").build(),
+                        keys.setPrefix("{t}").setExact(true).setStrict(true).build());
+        assertThat(groups).extracting(ListedGroup::hasLastCommit).containsExactly(true, false);
+        assertThat(groups).extracting(ListedGroup::getPartitions).containsExactly(16, 1);
+        assertThatThrownBy(() -> feeds.listGroups(request.setPageToken("wrong").build()))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "page token");
     }
 }

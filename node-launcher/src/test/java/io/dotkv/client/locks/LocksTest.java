@@ -14,6 +14,10 @@ import io.dotkv.client.internal.ClientSettings;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.proto.strict.v1.KeepAliveRequest;
+import io.dotkv.proto.strict.v1.ListLocksRequest;
+import io.dotkv.proto.strict.v1.ListLocksResponse;
+import io.dotkv.proto.strict.v1.ListedHolder;
+import io.dotkv.proto.strict.v1.ListedLock;
 import io.dotkv.proto.strict.v1.LockRequest;
 import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.grpc.CallOptions;
@@ -268,5 +272,38 @@ class LocksTest {
         assertThatIllegalArgumentException().isThrownBy(() -> SHORT.withTtl(Duration.ZERO));
         assertThatIllegalArgumentException().isThrownBy(() -> SHORT.withHolders(0));
         assertThat(requests).isEmpty();
+    }
+
+    private static ListLocksResponse list(ListLocksRequest.Builder request) {
+        return LockServiceGrpc.newBlockingStub(SharedNode.channel()).listLocks(request.build());
+    }
+
+    @Test
+    void theListHasHeldLocksWithTheirWaitersAndNoLease() {
+        HeldLock held = db.locks().lock(name + "/a", LONG.withValue("host-a"));
+        db.locks().lock(name + "/b", LONG).close();
+        others.locks().leases().revoke(others.locks().lock(name + "/c", LONG).lease());
+        var _ = db.locks().lock(name + "/d", LONG);
+        var _ = others.locks().async().lock(name + "/a", LONG);
+        ListLocksRequest.Builder request = ListLocksRequest.newBuilder().setPrefix(name);
+        Until.isTrue("one waits", () -> list(request).getLocks(0).getWaiters() == 1);
+
+        ListLocksResponse all = list(request);
+        assertThat(all.getLocksList()).extracting(ListedLock::getName).containsExactly(name + "/a", name + "/d");
+        assertThat(all.getLocks(0).getHoldersList())
+                .containsExactly(ListedHolder.newBuilder()
+                        .setValue("host-a")
+                        .setToken(held.token())
+                        .build());
+        assertThat(all.toString()).doesNotContain(held.lease());
+
+        ListLocksResponse first = list(request.setPageSize(1));
+        assertThat(first.getLocksList()).containsExactly(all.getLocks(0));
+        assertThat(list(request.setPageSize(3).setPageToken(first.getNextPageToken()))
+                        .getLocksList())
+                .containsExactly(all.getLocks(1));
+        assertThatThrownBy(() -> list(request.setPrefix("other"))).hasMessageContaining("belongs to another prefix");
+        assertThatThrownBy(() -> list(request.setPageSize(257).setPrefix("x".repeat(4_001))))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "may be up to 256", "limit of 4000");
     }
 }

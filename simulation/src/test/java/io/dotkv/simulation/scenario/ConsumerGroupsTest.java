@@ -5,13 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.GroupReport;
 import io.dotkv.replication.api.GroupUser;
+import io.dotkv.replication.api.ListRequest;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.feed.FeedBatch;
+import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
@@ -22,6 +30,8 @@ import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PaxosCall;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -209,5 +219,59 @@ class ConsumerGroupsTest {
     void aJoinWithoutAMajorityIsUnavailable() {
         c.cut("n1", "n2", "n3");
         assertThat(member("n1", EVENTS, ALICE).failure()).isEqualTo(Failure.Reason.TOO_FEW_REPLICAS);
+    }
+
+    private record Caller(String name, Access.Role role) implements Principal {
+        @Override
+        public boolean has(Access access) {
+            return access.role() == role;
+        }
+    }
+
+    private List<GroupReport> list(String user, Access.Role role) {
+        return c.done(new LocalClientApi(n1.replication(), n1.machine().clock())
+                        .execute(
+                                new RequestContext(new Caller(user, role), () -> "", "", "", TraceContext.NONE),
+                                new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 10, n1.deadlineNanos()))))
+                .items();
+    }
+
+    private GroupReport report() {
+        c.pass(SECOND);
+        return list("alice", Access.Role.READ).getFirst();
+    }
+
+    @Test
+    void aGroupIsListedForItsOwnerAndForOperatorsUntilItIsDeleted() {
+        var _ = visit(EVENTS);
+        assertThat(report())
+                .extracting(GroupReport::name, GroupReport::owner, GroupReport::filter, GroupReport::lastCommitMillis)
+                .containsExactly(GROUP, "alice", Optional.of(EVENTS), OptionalLong.empty());
+        assertThat(list("bob", Access.Role.READ)).isEmpty();
+        assertThat(list("bob", Access.Role.OPERATE)).hasSize(1);
+        c.done(n1.replication().feeds().groups().delete(GROUP, n1.deadlineNanos()));
+        assertThat(list("bob", Access.Role.OPERATE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STATES", "EVENTS"})
+    void theBacklogIsWhatWasWrittenAfterTheCommit(FeedFilter.Mode mode) {
+        FeedFilter filter = new FeedFilter(mode, Bytes.EMPTY, false);
+        commit(visit(filter).token);
+        long committedMillis = n1.machine().clock().wallMillis();
+        GroupReport.Backlog own = report().backlog();
+        assertThat(own.behind())
+                .as("only the partition of the group's own record")
+                .isEqualTo(1);
+        putTwenty("v");
+        assertThat(report().backlog().events())
+                .as("a write with a history is two events")
+                .isEqualTo(own.events() + 2 * 20);
+        assertThat(report().lastCommitMillis().orElseThrow()).isBetween(committedMillis - 1_000, committedMillis);
+        commit(visit(filter).token);
+        c.node("n3").kill();
+        assertThat(report().backlog())
+                .extracting(GroupReport.Backlog::behind, GroupReport.Backlog::unknown)
+                .containsExactly(1, 0);
     }
 }

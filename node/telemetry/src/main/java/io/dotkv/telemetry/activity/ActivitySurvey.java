@@ -108,9 +108,9 @@ public final class ActivitySurvey {
                 .toList();
     }
 
-    /** A member that has been dead for long is only in the agreement. */
-    private static SortedSet<NodeId> namesIn(ClusterView view) {
-        SortedSet<NodeId> names = new TreeSet<>(List.of(view.self()));
+    /** A member that has been dead for long is only in the agreement. A coordinator need not be a member. */
+    private SortedSet<NodeId> namesIn(ClusterView view) {
+        SortedSet<NodeId> names = new TreeSet<>(own.hasRequests() ? List.of(own.node()) : List.of());
         view.members().forEach(member -> names.add(member.node()));
         view.agreement().ifPresent(agreed -> agreed.state().members().forEach(member -> names.add(member.node())));
         return names;
@@ -118,7 +118,7 @@ public final class ActivitySurvey {
 
     /** The replication layer and the storage of a member can be two processes. */
     private CompletionStage<NodeActivity> ask(NodeId node, ClusterView view, GetActivityRequest question) {
-        boolean isSelf = node.equals(view.self());
+        boolean isSelf = node.equals(own.node());
         Optional<Member> member = view.member(node).filter(Member::isLive);
         Stream<CompletionStage<NodeActivity>> others = member.stream()
                 .map(Member::addresses)

@@ -1,5 +1,6 @@
 package io.dotkv.telemetry.activity;
 
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.node.v1.ActivitySources;
 import io.dotkv.proto.node.v1.ActivityState;
@@ -20,7 +21,7 @@ public final class OwnActivity {
     /** Less than other nodes wait, so that they get the requests also of a node whose disk is stuck. */
     private static final long STORAGE_MILLIS = 700;
 
-    private final String node;
+    private final NodeId node;
     private final Optional<RequestTally> requests;
     private final Optional<OwnStorage> storage;
     private final ReusedAnswer<NodeActivity> plain;
@@ -32,12 +33,16 @@ public final class OwnActivity {
     }
 
     /** Requests and storage are empty if the process lacks that layer. */
-    public OwnActivity(String node, Optional<RequestTally> requests, Optional<OwnStorage> storage, Clock clock) {
+    public OwnActivity(NodeId node, Optional<RequestTally> requests, Optional<OwnStorage> storage, Clock clock) {
         this.node = node;
         this.requests = requests;
         this.storage = storage;
         this.plain = new ReusedAnswer<>(clock, () -> stored(false));
         this.sized = new ReusedAnswer<>(clock, () -> stored(true));
+    }
+
+    NodeId node() {
+        return node;
     }
 
     boolean hasRequests() {
@@ -51,7 +56,8 @@ public final class OwnActivity {
     /** With sources, and without lag and copy. */
     CompletionStage<NodeActivity> get(boolean withSizes) {
         return (withSizes ? sized : plain).within(REUSE_NANOS).thenApply(stored -> {
-            NodeActivity.Builder own = stored.toBuilder().setNode(node).setState(ActivityState.ACTIVITY_STATE_ANSWERED);
+            NodeActivity.Builder own =
+                    stored.toBuilder().setNode(node.name()).setState(ActivityState.ACTIVITY_STATE_ANSWERED);
             requests.map(RequestTally::counts).ifPresent(own::setRequests);
             return own.build();
         });
