@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.ControlMovesRequest;
@@ -20,8 +21,6 @@ import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,10 +54,8 @@ class ActivityTest {
 
     private EmbeddedNode start(String name, String... more) throws IOException {
         List<String> options = new ArrayList<>(List.of(more));
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            options.add("--listen=127.0.0.1:" + free.getLocalPort());
-        }
-        options.addAll(List.of("--name=" + name, "--data=" + folder));
+        options.add("--listen=127.0.0.1:" + Ports.free(1));
+        options.addAll(List.of("--name=" + name, "--data=" + folder.resolve(name)));
         options.addAll(List.of("--engine=memory", "--partitions=4", "--layout=manual", "--rebalance-after=100ms"));
         EmbeddedNode node = EmbeddedNode.start(options, UnaryOperator.identity());
         ends.add(node::close);

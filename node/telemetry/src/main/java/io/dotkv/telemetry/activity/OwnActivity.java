@@ -23,17 +23,17 @@ public final class OwnActivity {
 
     private final NodeId node;
     private final Optional<RequestTally> requests;
-    private final Optional<OwnStorage> storage;
+    private final Optional<OverviewSource> storage;
     private final ReusedAnswer<NodeActivity> plain;
     private final ReusedAnswer<NodeActivity> sized;
 
     /** The storage of this process. */
-    public interface OwnStorage {
+    public interface OverviewSource {
         CompletionStage<Outcome<StorageOverview>> overview(boolean withSizes);
     }
 
     /** Requests and storage are empty if the process lacks that layer. */
-    public OwnActivity(NodeId node, Optional<RequestTally> requests, Optional<OwnStorage> storage, Clock clock) {
+    public OwnActivity(NodeId node, Optional<RequestTally> requests, Optional<OverviewSource> storage, Clock clock) {
         this.node = node;
         this.requests = requests;
         this.storage = storage;
