@@ -313,6 +313,12 @@ final class AccessControlTest {
         assertThat(rpcs()).hasSizeGreaterThan(80);
         for (var rpc : rpcs().entrySet()) {
             String allowed = Objects.requireNonNull(ADMITTED.get(levelOf(rpc.getValue())));
+            if (rpc.getKey().startsWith("dotkv.demo.")) {
+                assertThat(call(caller("admin"), rpc.getKey(), new byte[0]).getCode())
+                        .as("only the nodes of a demo have %s", rpc.getKey())
+                        .isEqualTo(Status.Code.UNIMPLEMENTED);
+                continue;
+            }
             callers.forEach((caller, channel) -> assertThat(
                             call(channel, rpc.getKey(), new byte[] {-1}).getCode())
                     .as("%s calls %s", caller, rpc.getKey())
