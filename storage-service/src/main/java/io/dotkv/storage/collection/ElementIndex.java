@@ -6,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.storage.api.engine.Engine;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A clear mark that covers all elements empties it at once. After one that spares some, or after a damaged row, the
  * rows are counted again, a portion at a time.
+ *
+ * <p>Once it has seen a clear mark, it also lists the digests of the elements, whose rows now lie among deleted ones.
  */
 final class ElementIndex {
 
@@ -35,6 +38,7 @@ final class ElementIndex {
     private final EngineKeys places;
     private final IndexHeader header;
     private final OrderIndex order;
+    private final DigestIndex digests;
     private final Overlay rows = new Overlay();
 
     /** Inline leaves whose elements are known to have no row as well. */
@@ -47,6 +51,7 @@ final class ElementIndex {
         this.engine = engine;
         this.places = places;
         this.order = new OrderIndex(places.elementOrder(control), header);
+        this.digests = new DigestIndex(places.elementDigests(control));
     }
 
     ElementRows keys() {
@@ -68,6 +73,16 @@ final class ElementIndex {
     /** Whether it surely has no element rows, not even deleted ones. */
     boolean isVacant() {
         return isCounted() && header.rows == 0;
+    }
+
+    /** Whether it lists the digests, and a walk over the rows could pass more deleted ones than elements. */
+    boolean isSparse() {
+        return hasDigests() && header.mostDeleted > header.size;
+    }
+
+    /** No command walks a list by digests. */
+    private boolean hasDigests() {
+        return keys.kind() != Kind.LIST && !header.cleared.isEmpty();
     }
 
     DotSet cleared() {
@@ -120,13 +135,15 @@ final class ElementIndex {
         if (header.cleared.containsAll(marks)) {
             return;
         }
-        header.cleared = header.cleared.union(marks);
-        if (isCounted() && header.cleared.containsAll(header.highest.intersect(clock))) {
+        DotSet cleared = header.cleared.union(marks);
+        if (isCounted() && cleared.containsAll(header.highest.intersect(clock))) {
             forgetElements();
+            header.mostDeleted = Math.max(header.mostDeleted, header.rows);
             header.sweptUpTo = header.rows == 0 ? null : Bytes.EMPTY;
         } else {
             recount();
         }
+        header.cleared = cleared;
     }
 
     void recount() {
@@ -139,6 +156,9 @@ final class ElementIndex {
     private void forgetElements() {
         if (keys.kind().isOrdered() && (header.size > 0 || !isCounted())) {
             order.wipe();
+        }
+        if ((hasDigests() && header.size > 0) || !isCounted()) {
+            digests.wipe();
         }
         header.size = 0;
         header.highest = DotSet.EMPTY;
@@ -167,6 +187,14 @@ final class ElementIndex {
         List<Leaf> leaves = undeleted(row);
         header.rows += row.leaves().isEmpty() ? 0 : sign;
         header.size += leaves.isEmpty() ? 0 : sign;
+        header.mostDeleted = Math.max(header.mostDeleted, header.rows - header.size);
+        if (hasDigests() && !leaves.isEmpty()) {
+            if (sign > 0) {
+                digests.add(digest);
+            } else {
+                digests.remove(digest);
+            }
+        }
         if (keys.kind().isOrdered() && !leaves.isEmpty()) {
             Bytes place = ElementLeaves.element(keys.kind(), leaves).order();
             if (sign > 0) {
@@ -202,6 +230,15 @@ final class ElementIndex {
                 : PartitionStore.decode(keyOf(row), row.value().array());
     }
 
+    /** The listed digests from one on. */
+    Overlay.Walk walkDigests(Bytes from) {
+        return digests.walk(engine, from);
+    }
+
+    Bytes listedIn(Overlay.Entry entry) {
+        return digests.digestOf(entry);
+    }
+
     OrderIndex order() {
         return order;
     }
@@ -222,6 +259,7 @@ final class ElementIndex {
 
     void addTo(Engine.Batch batch) {
         order.addTo(batch);
+        digests.addTo(batch);
         if (isVacant()) {
             batch.delete(places.elementIndex(control));
         } else {
@@ -231,6 +269,7 @@ final class ElementIndex {
 
     void written() {
         order.written();
+        digests.written();
         rows.written();
     }
 }

@@ -17,6 +17,9 @@ final class IndexHeader {
     /** Those with a leaf that is not deleted. */
     long size;
 
+    /** The most rows that were deleted and not yet swept at one time. The engine may still have to pass them. */
+    long mostDeleted;
+
     /** The union of all clear marks that were seen. */
     DotSet cleared = DotSet.EMPTY;
 
@@ -48,6 +51,7 @@ final class IndexHeader {
         write(writer, high);
         write(writer, countedUpTo);
         write(writer, sweptUpTo);
+        writer.writeVarint(mostDeleted);
         writer.writeChecksum();
         return writer.toByteArray();
     }
@@ -63,6 +67,7 @@ final class IndexHeader {
         header.high = read(reader);
         header.countedUpTo = read(reader);
         header.sweptUpTo = read(reader);
+        header.mostDeleted = reader.readVarint();
         reader.expectEnd();
         return header;
     }

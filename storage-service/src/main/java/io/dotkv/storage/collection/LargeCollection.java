@@ -53,14 +53,16 @@ final class LargeCollection implements AutoCloseable {
 
     /** The elements from a digest on, but for those with some digests. Their places are their digests. */
     Iterator<Found> byDigest(Bytes from, Set<Bytes> hidden) {
-        Overlay.Walk walk = opened(index.walkRows(from));
+        boolean isListed = index.isSparse();
+        Overlay.Walk walk = opened(isListed ? index.walkDigests(from) : index.walkRows(from));
         return new AbstractIterator<>() {
             @Override
             protected @Nullable Found computeNext() {
                 while (walk.hasNext()) {
                     Overlay.Entry entry = walk.next();
-                    Bytes digest = index.keys().digestIn(ElementIndex.keyOf(entry));
-                    List<Leaf> leaves = live(rowOf(entry));
+                    Bytes digest =
+                            isListed ? index.listedIn(entry) : index.keys().digestIn(ElementIndex.keyOf(entry));
+                    List<Leaf> leaves = live(isListed ? ports.row(index.keys().withDigest(digest)) : rowOf(entry));
                     if (!leaves.isEmpty() && !hidden.contains(digest)) {
                         return new Found(digest, () -> ElementLeaves.element(kind, leaves));
                     }

@@ -276,6 +276,9 @@ final class CollectionModel {
         assertThat(keysWith(host.peer.engine, keys.elementOrder(rows.control())))
                 .as("the order")
                 .isEmpty();
+        assertThat(keysWith(host.peer.engine, keys.elementDigests(rows.control())))
+                .as("the digests")
+                .isEmpty();
     }
 
     static List<Bytes> keysWith(View engine, byte[] prefix) {
