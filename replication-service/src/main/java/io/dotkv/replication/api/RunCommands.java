@@ -11,7 +11,7 @@ import java.util.List;
  * then sent to the others.
  *
  * <p>The value has the results of the first commands, at least one. The rest have not begun: that happens after a
- * failure, and when the replies are large. An error reply is no failure.
+ * failure, when the replies are large, and when a tenth of the time has passed. An error reply is no failure.
  *
  * @param id of the first command; the others have the ids {@linkplain CommandId#plus after it}
  * @param holder 0, or a random number that names a transaction. Each key that a transaction touches is latched: the

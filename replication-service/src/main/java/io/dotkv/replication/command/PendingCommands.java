@@ -51,6 +51,9 @@ public final class PendingCommands extends Timers.Alarm {
     /** No further command is begun after so many bytes of replies, and no more than that are sent in one call. */
     private static final long CALL_BYTES = 1 << 20;
 
+    /** Nor is one begun after this part of the time, so that each has nearly all of it. */
+    private static final int BEGINNING_PARTS = 10;
+
     private final RunCommands operation;
     private final List<Command> commands;
     private final RequestPorts port;
@@ -58,6 +61,7 @@ public final class PendingCommands extends Timers.Alarm {
     private final CommandRoute route = new CommandRoute();
     private final CommandResults results;
     private final long heldUntilNanos;
+    private final long beginsUntilNanos;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long replyBytes;
     private String trouble = "no answer";
@@ -74,6 +78,7 @@ public final class PendingCommands extends Timers.Alarm {
         long nowNanos = port.clock().monotonicNanos();
         this.heldUntilNanos =
                 nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (operation.deadlineNanos() - nowNanos) / 2);
+        this.beginsUntilNanos = nowNanos + (operation.deadlineNanos() - nowNanos) / BEGINNING_PARTS;
     }
 
     /** Admits the operation and begins it. If the stage is cancelled, no further command is begun. */
@@ -133,7 +138,7 @@ public final class PendingCommands extends Timers.Alarm {
     private void step() {
         if (results.all().isDone()) {
             return;
-        } else if (next == commands.size() || (replyBytes > CALL_BYTES && route.doubtful() == 0)) {
+        } else if (next == commands.size() || (hasDoneEnough() && route.doubtful() == 0)) {
             results.close();
             return;
         }
@@ -153,6 +158,10 @@ public final class PendingCommands extends Timers.Alarm {
         }
     }
 
+    private boolean hasDoneEnough() {
+        return replyBytes > CALL_BYTES || (next > 0 && port.clock().monotonicNanos() - beginsUntilNanos > 0);
+    }
+
     private boolean needsCatchUp(Topology topology, PartitionId partition, ReplicaClient replica, Command command) {
         return !topology.isAlone(partition)
                 && !command.verb().equals(Verbs.HOLD)
@@ -163,8 +172,9 @@ public final class PendingCommands extends Timers.Alarm {
     /** How many of the next commands go to this replica, as the first does. */
     private int runLength(Topology topology, ReplicaClient replica) {
         long bytes = commands.get(next).sizeBytes();
+        int steps = commands.get(next).arguments().size();
         int end = next + 1;
-        for (; end < commands.size() && bytes < CALL_BYTES; end++) {
+        for (; end < commands.size() && bytes < CALL_BYTES && steps < Requests.Execute.STEPS; end++) {
             Command command = commands.get(end);
             PartitionId partition = topology.partitionOf(command.key());
             if (!replica.equals(route.choose(topology, partition, command))
@@ -174,6 +184,7 @@ public final class PendingCommands extends Timers.Alarm {
                 break;
             }
             bytes += command.sizeBytes();
+            steps += command.arguments().size();
         }
         return end - next;
     }

@@ -216,6 +216,9 @@ public final class Requests {
         /** A latch ends so long after its holder has last touched it. */
         public static final long LATCH_MILLIS = 2_000;
 
+        /** No further command is begun after so many arguments and changed element rows, so that others get a turn. */
+        public static final int STEPS = 2_000;
+
         /**
          * @param isNamed whether the changes are stored with their ids. Without other nodes and retries they need none
          * @param isRemembered whether the replies are kept for a while, for retries

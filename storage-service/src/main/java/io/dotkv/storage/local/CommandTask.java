@@ -74,7 +74,11 @@ final class CommandTask implements Task {
         }
         Refusal refusal = null;
         long bytes = 0;
-        while (refusal == null && done.size() < request.commands().size() && bytes < ANSWER_BYTES) {
+        int steps = 0;
+        while (refusal == null
+                && done.size() < request.commands().size()
+                && bytes < ANSWER_BYTES
+                && steps < Requests.Execute.STEPS) {
             Command command = request.commands().get(done.size());
             if (!(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)
                     || !found.shard().equals(first.shard())) {
@@ -93,6 +97,7 @@ final class CommandTask implements Task {
             } else {
                 refusal = run(command, found.replica(), own);
                 bytes += refusal == null ? done.getLast().weightBytes() : 0;
+                steps += refusal == null ? stepsOf(command, done.getLast()) : 0;
             }
         }
         if (refusal != null && done.isEmpty()) {
@@ -101,6 +106,11 @@ final class CommandTask implements Task {
             answer.complete(Outcome.done(done));
         }
         return awaitsBatch ? first.replica() : null;
+    }
+
+    private static int stepsOf(Command command, Execution execution) {
+        Delta delta = execution.delta();
+        return command.arguments().size() + (delta == null ? 0 : delta.parts().size());
     }
 
     private static boolean isRelease(Command command) {
