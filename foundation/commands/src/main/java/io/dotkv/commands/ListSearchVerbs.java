@@ -19,6 +19,9 @@ final class ListSearchVerbs {
             new Verb("lrem", 4, WRITE, ListSearchVerbs::remove),
             new Verb("lpos", -3, READ, ListSearchVerbs::positions));
 
+    /** A search holds up all other keys of its shard. */
+    private static final int MAX_SEARCHED = 1_000_000;
+
     /**
      * @param count 0 for all; negative if the reply is one index
      * @param mostPassed 0 for all
@@ -26,6 +29,12 @@ final class ListSearchVerbs {
     private record Search(long rank, long count, long mostPassed) {}
 
     private ListSearchVerbs() {}
+
+    private static void requireSearchable(long passed) {
+        if (passed >= MAX_SEARCHED) {
+            throw new CommandException("ERR a command searches at most " + MAX_SEARCHED + " elements of a list");
+        }
+    }
 
     private static Reply insert(List<Bytes> words, Slot slot) {
         boolean isAfter = switch (Argument.option(words.get(0))) {
@@ -37,6 +46,7 @@ final class ListSearchVerbs {
         Element previous = null;
         long index = 0;
         for (Iterator<Element> walk = list.all().iterator(); walk.hasNext(); index++) {
+            requireSearchable(index);
             Element element = walk.next();
             if (element.value().equals(words.get(1))) {
                 Bytes rank = isAfter
@@ -75,7 +85,9 @@ final class ListSearchVerbs {
         long count = Argument.signedCount(words.get(0));
         SlotElements list = list(slot);
         long removed = 0;
+        long passed = 0;
         for (Element element : list.walk(Range.ALL, count < 0, 0)) {
+            requireSearchable(passed++);
             if (element.value().equals(words.get(1))) {
                 list.remove(element);
                 if (++removed == Math.abs(count)) {
@@ -94,6 +106,7 @@ final class ListSearchVerbs {
         long matches = 0;
         long passed = 0;
         for (Element element : list.walk(Range.ALL, search.rank() < 0, 0)) {
+            requireSearchable(passed);
             if (element.value().equals(words.getFirst()) && ++matches >= Math.abs(search.rank())) {
                 Reply index = Reply.of(Math.abs(last - passed));
                 if (search.count() < 0) {

@@ -5,8 +5,10 @@ import static io.dotkv.commands.TestedKey.itemsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,6 +65,25 @@ class LargeCollectionVerbsTest {
                         stepsOf("ltrim", 1, 0),
                         stepsOf("lrem", -1, "m998")))
                 .allMatch(steps -> steps <= 3);
+    }
+
+    @Test
+    void aSearchOfAListEndsAtItsLimit() {
+        key.run("rpush", "x");
+        Element only = key.value.walk(Kind.LIST, Range.ALL, false, 0).next();
+        KeyState endless = (KeyState) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {KeyState.class},
+                (_, method, given) -> method.getName().equals("walk")
+                        ? Stream.generate(() -> only).iterator()
+                        : method.invoke(key.value, given));
+
+        assertThat(List.of(
+                        TestedKey.command("lpos", List.of("y")),
+                        TestedKey.command("lrem", List.of(0, "y")),
+                        TestedKey.command("linsert", List.of("after", "y", "z"))))
+                .map(search -> search.run(key.slot(endless)))
+                .containsOnly(new Reply.Failed("ERR a command searches at most 1000000 elements of a list"));
     }
 
     @Test

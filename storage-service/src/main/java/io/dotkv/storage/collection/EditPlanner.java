@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -57,9 +58,11 @@ final class EditPlanner {
             }
             bytes += key.bytes().length() + sizeOf(change.getValue());
         }
-        if (edit.elements().size() > MAX_ELEMENTS
-                || (bytes > WRITE_BYTES && edit.elements().size() > 1)) {
+        if (edit.elements().size() > MAX_ELEMENTS) {
             throw new CommandException("ERR a command changes at most " + MAX_ELEMENTS + " elements and "
+                    + (Allowance.MAX_BYTES >> 20) + " MiB; split it");
+        } else if (bytes > WRITE_BYTES && edit.elements().size() > 1) {
+            throw new CommandException("ERR the elements of a command, each counted with the key, have at most "
                     + (WRITE_BYTES >> 20) + " MiB; split it");
         }
     }
