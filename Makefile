@@ -102,6 +102,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) model RUNS=20000
 	.ci/with-demo .ci/autoscale-check
 	.ci/security-check
+	.ci/openapi-check
 	.ci/python-check --long
 	$(MAKE) dist && { .ci/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
 	.ci/reproducible-check

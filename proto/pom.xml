@@ -33,6 +33,12 @@
   </dependencies>
 
   <build>
+    <!-- The OpenAPI document takes its descriptions from the comments. -->
+    <resources>
+      <resource>
+        <directory>src/main/proto</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>
@@ -42,9 +48,6 @@
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
-          <!-- With the comments, for the OpenAPI document. -->
-          <outputDescriptorFile>${project.build.outputDirectory}/io/dotkv/proto/descriptors.binpb</outputDescriptorFile>
-          <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>

@@ -59,6 +59,7 @@ class HttpJsonTest {
                         .filter(route -> !route.endsWith("/demo"))
                         .toList());
         assertThat(ids).doesNotHaveDuplicates();
+        assertThat(api.document().toString()).doesNotContain("\"description\":\"\"", "`: \\n");
         Pattern.compile("\\{?\"\\$ref\":\"[^\"]*\"")
                 .matcher(api.document().toString())
                 .results()
@@ -167,6 +168,7 @@ class HttpJsonTest {
         assertThat(api.call(watch, "", "Last-Event-ID", last).text())
                 .contains("w/new")
                 .doesNotContain("w/old");
+        assertThat(api.call("GET /v1/watch?group=g").summary()).isEqualTo("400 INVALID_REQUEST");
         assertThat(api.call(watch, "", "Last-Event-ID", "cut").summary()).isEqualTo("400 MALFORMED_TOKEN");
         assertThat(api.call("POST /v1/watch?timeout=300ms", "{'key': 'w/none'}").text())
                 .contains("\"reason\":\"DEADLINE\"");

@@ -25,10 +25,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves {@code /v1} and the OpenAPI document. Any thread. */
 public final class HttpApi implements HttpRoute {
 
+    private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
     private static final String DOCUMENT = "/openapi.json";
 
     /** What a JSON body may have besides two of the largest values. */
@@ -76,12 +80,7 @@ public final class HttpApi implements HttpRoute {
             if (path.equals(DOCUMENT) && exchange.isRead()) {
                 // Making it takes too long for an event loop.
                 var _ = CompletableFuture.supplyAsync(document)
-                        .thenAcceptAsync(
-                                json -> respond(
-                                        exchange,
-                                        HttpRoute.response(
-                                                HttpResponseStatus.OK, HttpHeaderValues.APPLICATION_JSON, json)),
-                                exchange.loop());
+                        .whenCompleteAsync((json, failure) -> describe(exchange, json, failure), exchange.loop());
             } else {
                 call(exchange, routeOf(exchange, path));
             }
@@ -89,6 +88,15 @@ public final class HttpApi implements HttpRoute {
             respond(exchange, problem.response());
         }
         return true;
+    }
+
+    private static void describe(HttpExchange exchange, byte[] json, @Nullable Throwable failure) {
+        if (failure == null) {
+            respond(exchange, HttpRoute.response(HttpResponseStatus.OK, HttpHeaderValues.APPLICATION_JSON, json));
+        } else {
+            LOG.error("The OpenAPI document could not be made.", failure);
+            exchange.abort();
+        }
     }
 
     private ApiRoute<?, ?> routeOf(HttpExchange exchange, String path) {

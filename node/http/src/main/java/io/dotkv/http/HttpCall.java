@@ -7,6 +7,7 @@ import io.dotkv.http.codec.RequestTarget;
 import io.dotkv.http.route.ApiRequest;
 import io.dotkv.http.route.ApiRoute;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.server.GuardedMethods;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.http.HttpExchange;
@@ -65,6 +66,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     private volatile boolean isCancelled;
     private boolean hasRequest;
     private boolean isAnswered;
+    private boolean hasEnded;
 
     /** @throws Problem if the query cannot be decoded */
     HttpCall(HttpExchange exchange, ApiRoute<Q, R> route, RequestBody body, GuardedMethods methods) {
@@ -106,7 +108,13 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     }
 
     private void onDeadline(Context ended) {
-        if (ended.cancellationCause() instanceof TimeoutException) {
+        if (!(ended.cancellationCause() instanceof TimeoutException) || hasEnded) {
+            return;
+        }
+        if (isAnswered) {
+            // The guard no longer counts the answer.
+            exchange.abort();
+        } else {
             refuse(StatusProto.toStatusRuntimeException(ErrorStatus.of(
                             com.google.rpc.Code.DEADLINE_EXCEEDED, "DEADLINE", "The timeout of the request has passed.")
                     .build()));
@@ -146,6 +154,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     @Override
     public void onEnd(boolean isSent) {
         isAnswered = true;
+        hasEnded = true;
         isCancelled |= !isSent;
         unsent.release();
         incoming.streamClosed(Status.OK);
@@ -178,7 +187,11 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     }
 
     private Problem problemOf(Status status, @Nullable Metadata trailers) {
-        return Problem.of(status, trailers, hasRequest && !route.isRead());
+        Problem problem = Problem.of(status, trailers, hasRequest && !route.isRead());
+        // A waiting call loses its role or token at any moment, and only a denial before its start tells an outcome.
+        return hasRequest && route.rpc().equals(LockServiceGrpc.getLockMethod())
+                ? problem.unknownUnlessTold()
+                : problem;
     }
 
     /** To the handler, the call is cancelled. */

@@ -7,6 +7,8 @@ import io.dotkv.wire.identity.Identification;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -16,7 +18,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,6 +144,30 @@ class StrangersTest {
             byte[] header = socket.getInputStream().readNBytes(9);
             assertThat(header[3]).as("the first frame is SETTINGS").isEqualTo((byte) 4);
         }
+    }
+
+    @Test
+    void aStreamOfHttp2IsAnsweredAndThenClosedAlsoIfItsRequestNeverEnds() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            socket.setSoTimeout(20_000);
+            // The preface, SETTINGS, and HEADERS of GET http /health without END_STREAM.
+            socket.getOutputStream()
+                    .write(("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
+                                    + "\0\0\13\1\4\0\0\0\1\202\206\4\7/health")
+                            .getBytes(StandardCharsets.ISO_8859_1));
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            Map<Integer, byte[]> frames = new HashMap<>();
+            while (!frames.containsKey((int) Http2FrameTypes.RST_STREAM)) {
+                int lengthAndType = in.readInt();
+                in.skipNBytes(5);
+                frames.put(lengthAndType & 0xff, in.readNBytes(lengthAndType >>> 8));
+            }
+            assertThat(frames.get((int) Http2FrameTypes.DATA)).asString().isEqualTo("NOT_SERVING\n");
+            assertThat(frames.get((int) Http2FrameTypes.RST_STREAM))
+                    .as("NO_ERROR")
+                    .containsOnly(0);
+        }
+        assertServesGrpc();
     }
 
     private static byte[] bytes(String text) {

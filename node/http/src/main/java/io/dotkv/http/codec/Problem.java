@@ -35,6 +35,7 @@ public final class Problem extends RuntimeException {
     private final HttpResponseStatus status;
     private final JsonObject details = new JsonObject();
     private final HttpHeaders headers = new DefaultHttpHeaders();
+    private boolean isOutcomeTold;
 
     /** Of a request that has changed nothing. */
     public Problem(HttpResponseStatus status, String reason, String sentence) {
@@ -63,6 +64,7 @@ public final class Problem extends RuntimeException {
                 .orElse(failure.getCode().name());
         Problem problem = new Problem(statusOf(failure.getCode()), reason, full.getMessage());
         Optional<WriteOutcome> told = detail(full, WriteOutcome.class);
+        problem.isOutcomeTold = told.isPresent();
         if (told.map(write -> write.getOutcome() != Outcome.NOT_APPLIED)
                 .orElse(mayHaveWritten && isDoubtful(failure.getCode(), reason))) {
             problem.details.addProperty("outcome", Outcome.UNKNOWN.name());
@@ -121,6 +123,15 @@ public final class Problem extends RuntimeException {
             case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
             case OK, UNKNOWN, INTERNAL, DATA_LOSS -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
         };
+    }
+
+    /** Makes the outcome of a denial unknown, unless the rpc has told one. */
+    public Problem unknownUnlessTold() {
+        if (!isOutcomeTold
+                && (status.equals(HttpResponseStatus.UNAUTHORIZED) || status.equals(HttpResponseStatus.FORBIDDEN))) {
+            details.addProperty("outcome", Outcome.UNKNOWN.name());
+        }
+        return this;
     }
 
     /** Adds a header to its response. */

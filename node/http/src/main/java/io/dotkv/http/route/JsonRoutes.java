@@ -160,7 +160,10 @@ final class JsonRoutes {
                 plain.path(),
                 plain.rpc(),
                 plain.format(),
-                plain.parameters(),
+                // Joining a group is stored, and a page of another site can send a GET that nothing marks.
+                plain.parameters().stream()
+                        .filter(field -> !field.getName().equals("group"))
+                        .toList(),
                 true,
                 new ApiRoute.Mapping<>(resumed, plain.mapping().response()));
     }

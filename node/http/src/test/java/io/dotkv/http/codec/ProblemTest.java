@@ -38,6 +38,15 @@ class ProblemTest {
     }
 
     @Test
+    void aDenialThatEndsAWaitIsUnknown() {
+        com.google.rpc.Status.Builder denial = ErrorStatus.of(Code.UNAUTHENTICATED, "INVALID_TOKEN", "");
+        assertThat(problem(denial, true).unknownUnlessTold().json()).contains("UNKNOWN");
+        denial.addDetails(Any.pack(
+                WriteOutcome.newBuilder().setOutcome(Outcome.NOT_APPLIED).build()));
+        assertThat(problem(denial, true).unknownUnlessTold().json()).contains("NOT_APPLIED");
+    }
+
+    @Test
     void theOutcomeOfAWriteIsToldWithItsIdAndThePauseBeforeARetry() {
         Problem problem = problem(
                 ErrorStatus.of(Code.UNAVAILABLE, "TOO_FEW_REPLICAS", "")

@@ -69,7 +69,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    boolean isTrusted() {
+    public boolean isTrusted() {
         return trusted;
     }
 

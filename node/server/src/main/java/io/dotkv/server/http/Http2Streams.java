@@ -28,6 +28,7 @@ import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ import org.jspecify.annotations.Nullable;
 final class Http2Streams extends Http2FrameListenerDecorator {
 
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+
+    /** A browser asks for all files of the console at once. */
+    private static final int STREAMS_OF_STRANGER = 256;
+
+    private static final long UNREAD_SECONDS = 60;
 
     private final OpenConnection connection;
     private final Consumer<HttpExchange> routes;
@@ -81,6 +87,12 @@ final class Http2Streams extends Http2FrameListenerDecorator {
         if (exchange == null && isOfGrpc(headers)) {
             super.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, isLast);
             return;
+        }
+        if (exchange == null
+                && !connection.isTrusted()
+                && transport.connection().numActiveStreams() > STREAMS_OF_STRANGER) {
+            throw Http2Exception.connectionError(
+                    Http2Error.ENHANCE_YOUR_CALM, "too many open requests without credentials");
         }
         if (exchange == null) {
             exchange =
@@ -170,12 +182,32 @@ final class Http2Streams extends Http2FrameListenerDecorator {
                         .writeData(context, id, content.content(), 0, part instanceof LastHttpContent, written);
             }
             flushSoon();
+            if (content instanceof LastHttpContent) {
+                context.executor().execute(() -> closeAfter(stream, written));
+            }
             return written;
+        }
+
+        /** A client cannot keep a stream by not ending its request, or by not taking the answer. */
+        private void closeAfter(Http2Stream stream, ChannelFuture last) {
+            if (!last.isDone()) {
+                var patience = context.executor().schedule(this::abort, UNREAD_SECONDS, TimeUnit.SECONDS);
+                var _ = last.addListener(_ -> {
+                    patience.cancel(false);
+                    context.executor().execute(() -> closeAfter(stream, last));
+                });
+            } else if (stream.state().remoteSideOpen()) {
+                reset(Http2Error.NO_ERROR);
+            }
         }
 
         @Override
         public void abort() {
-            var _ = transport.resetStream(context, id, Http2Error.CANCEL.code(), context.newPromise());
+            reset(Http2Error.CANCEL);
+        }
+
+        private void reset(Http2Error why) {
+            var _ = transport.resetStream(context, id, why.code(), context.newPromise());
             flushSoon();
         }
 

@@ -71,7 +71,10 @@ public final class HttpExchange {
         this.output = output;
     }
 
-    /** It lacks headers if its {@code decoderResult} is a failure. Each character of its target stands for one byte. */
+    /**
+     * It lacks headers if its {@code decoderResult} is a failure. Each character of its target stands for one byte.
+     * Both are gone when it is answered.
+     */
     public HttpRequest request() {
         return request;
     }
@@ -144,6 +147,8 @@ public final class HttpExchange {
             return;
         }
         isAnswered = true;
+        // The answer may wait long for its client, and compressed headers can be large.
+        request.setUri("/").headers().clear();
         var _ = output.write(last).addListener(written -> end(written.isSuccess()));
     }
 
