@@ -62,15 +62,15 @@ test("a binary key can be created, found, given an expiry, and deleted after a q
 test("keys are listed in pages, and one without a history says so", async () => {
   await putAll(
     node,
-    Array.from({ length: 60 }, (_, i) => ({ key: `test/page/${100 + i}`, value: "" })),
+    Array.from({ length: 30 }, (_, i) => ({ key: `test/page/${100 + i}`, value: "" })),
   );
   await visit({});
   await fill(page, "Prefix", "test/page/");
   await press(page, "Search");
-  await see(page, "test/page/149");
-  assert.equal(await page.locator(".keys li").count(), 50);
+  await see(page, "test/page/119");
+  assert.equal(await page.locator(".keys li").count(), 20);
   await press(page, "Next");
-  await page.getByRole("link", { name: "test/page/159" }).click();
+  await page.getByRole("link", { name: "test/page/129" }).click();
   await page.getByRole("link", { name: "History" }).click();
   await see(page, "No history is kept for this key");
 });

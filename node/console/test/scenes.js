@@ -135,7 +135,7 @@ export function scenes(node, mark) {
     {
       name: "cluster",
       hash: "#/cluster",
-      texts: ["partitions would move", "dotkv node --name n4"],
+      texts: ["partitions would move", "--name n4"],
       step: (page) => press(page, "Plan"),
     },
     { name: "locks", hash: "#/locks", texts: [m("nightly-report"), m("worker-3")] },
@@ -156,4 +156,5 @@ export async function enter(page, { hash, texts, step }) {
   await page.evaluate((next) => (location.hash = next), hash);
   await step?.(page);
   for (const text of texts) await see(page, text);
+  await page.locator(".loading").first().waitFor({ state: "detached" });
 }

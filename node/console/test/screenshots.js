@@ -21,6 +21,8 @@ async function shoot(page, name) {
   for (const [form, colorScheme, width] of FORMS) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
+    await page.mouse.move(0, 0);
+    await page.evaluate(() => scrollTo(0, 0));
     await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
     await page.screenshot({ path: `build/screenshots/${name}-${form}.png`, fullPage: true });
   }

@@ -14,7 +14,7 @@ import { code, div, span } from "./ui/tags.js";
 
 /** Each page asks a majority of every partition. */
 const POLL_MILLIS = 5000;
-const COLUMNS = ["Group", "Watches", "Owner", "#Members", "Behind", "Committed up to", ""];
+const COLUMNS = ["Group", "Watches", "Owner", "Members", "Behind", "Committed up to", ""];
 
 export function Groups() {
   const { access } = useSession();

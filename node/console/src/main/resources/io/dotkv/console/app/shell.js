@@ -53,6 +53,8 @@ export function Shell({ access, signOut }) {
     document.title = [current?.label, cluster.data?.answeredBy, "DotKV"].filter(Boolean).join(" · ");
   }, [current, cluster.data?.answeredBy]);
 
+  useEffect(() => void scrollTo(0, 0), [route.view, route.params.key]);
+
   const refresh = () => (cluster.reload(), demo.data && demo.reload());
   const session = cluster.data && { access, cluster: cluster.data, demo: demo.data ?? undefined, lost, refresh };
   const links = views.map(({ id, label }) => ({ label, href: link(id), current: id === route.view }));

@@ -95,5 +95,5 @@ function startCommand({ members, expect, partitions }, { node, zone, capacity })
   const words = Object.entries(options)
     .filter(([, value]) => value !== undefined && value !== "")
     .map(([name, value]) => `--${name} ${quoted(String(value))}`);
-  return `dotkv node ${words.join(" ")}`;
+  return ["dotkv node", ...words].join(" \\\n  ");
 }

@@ -55,7 +55,14 @@ export function ClusterView() {
       departed.length > 0 && hint(departed.slice(-10).join(" ")),
     ),
     layout.data &&
-      div({ class: "halves" }, h(Planner, { activity, changed }), h(Moves, { layout: layout.data, activity, changed })),
-    layout.data && h(PartitionMap, { cluster, layout: layout.data }),
+      div(
+        { class: "halves" },
+        h(Planner, { activity, changed }),
+        div(
+          { class: "stack wide" },
+          h(Moves, { layout: layout.data, activity, changed }),
+          h(PartitionMap, { cluster, layout: layout.data }),
+        ),
+      ),
   );
 }

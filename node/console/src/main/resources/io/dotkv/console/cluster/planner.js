@@ -17,7 +17,7 @@ const KINDS = /** @type {const} */ ([
   ["replace", "Replace a dead node"],
   ["remove", "Remove a dead node"],
   ["update", "Change zone or capacity"],
-  ["replicas", "Change the number of replicas"],
+  ["replicas", "Change the replicas"],
   ["rebalance", "Rebalance"],
 ]);
 

@@ -17,7 +17,7 @@ import { writeOf } from "./store.js";
 
 /** @typedef {{member: Bytes, value: Bytes, score: string}} Element */
 
-const PAGE_SIZE = 25;
+const PAGE_SIZE = 20;
 
 /**
  * A set, hash, sorted set or list of any size, page by page.

@@ -20,6 +20,7 @@ export function Explain({ target }) {
       replicas.every((r) => Number(r.valueBytes ?? 0) + 100 * (r.parts ?? 0) < POLLED_BYTES) ? POLL_MILLIS : 0,
   });
   return shown(loaded, ({ partition, replicas, values, findings, unlistedValues }) => {
+    replicas.sort((a, b) => a.node.localeCompare(b.node, "en", { numeric: true }));
     const state = (/** @type {typeof replicas[0]} */ { contact, vote, trouble }) => {
       if (contact !== "REACHED") return [badge("bad", "No answer"), hint(trouble)];
       return vote === "VOTES" ? badge("good", "Answers") : badge("warn", "Catching up");

@@ -79,7 +79,7 @@ function Expiry({ target, state }) {
     target.changed();
   };
   const done = ttl ? `The key expires in ${ttl}` : "The key does not expire";
-  return h(ActionForm, { label: "Set expiry", run, done }, ttlField(ttl, setTtl, "never"));
+  return h(ActionForm, { label: "Set expiry", run, done }, ttlField(ttl, setTtl, "30m, 7d or none"));
 }
 
 /**

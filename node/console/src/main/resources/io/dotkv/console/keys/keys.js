@@ -18,7 +18,7 @@ import { StrictKey } from "./strict.js";
 
 /** @typedef {{reads: Consistency, writes: Consistency}} Levels */
 
-const PAGE_SIZE = 50;
+const PAGE_SIZE = 20;
 const LEVELS = /** @type {const} */ (["ONE", "TWO", "QUORUM", "LOCAL_QUORUM", "ALL"]);
 const SPACES = { "": "Keys", strict: "Strict keys", feed: "Live feed" };
 
@@ -92,6 +92,8 @@ function Browser({ params, levels, choose }) {
     { class: `browser ${creating || params.key ? "has-detail" : ""}` },
     section(
       { class: "card stack list", "aria-label": "List of keys" },
+      access.writable.length > 0 &&
+        a({ class: "button primary", href: link("keys", { ...here, new: "1" }) }, "New key"),
       h(PrefixSearch, { view: "keys", params, granted: access.readable, again: pages.reload }),
       shown(
         pages,
@@ -102,8 +104,6 @@ function Browser({ params, levels, choose }) {
         weaker,
       ),
       pager(pages),
-      access.writable.length > 0 &&
-        a({ class: "button primary", href: link("keys", { ...here, new: "1" }) }, "New key"),
     ),
     div({ class: "stack detail" }, a({ class: "back", href: link("keys", here) }, "← All keys"), detail()),
   );

@@ -26,13 +26,12 @@ const dotsOf = (plain) => plain.values.map((value) => value.dot).join();
  */
 export function Values({ target, plain }) {
   const { cluster } = useSession();
-  const [edit, setEdit] = useState(/** @type {Edit | undefined} */ (undefined));
-  // After a save the old values are still here, until the key is read again.
-  const [replaced, setReplaced] = useState(/** @type {PlainValues | undefined} */ (undefined));
+  const [begun, setBegun] = useState(/** @type {Edit | undefined} */ (undefined));
   const values = useMemo(() => plain.values.map((value) => ({ ...value, bytes: valueOf(value) })), [plain]);
   const siblings = values.length > 1;
-  const open = (/** @type {number} */ from) => setEdit({ seen: plain, from });
-  if (siblings && target.writable && !edit && plain !== replaced) open(0);
+  const open = (/** @type {number} */ from) => setBegun({ seen: plain, from });
+  // The form for siblings follows the key until the user types. From then on it keeps its text and its context.
+  const edit = begun ?? (siblings && target.writable ? { seen: plain, from: 0 } : undefined);
 
   const writer = (/** @type {string} */ dot) =>
     [...cluster.members, ...cluster.departed].find((node) => node.number === parseInt(dot))?.node ?? dot;
@@ -52,7 +51,7 @@ export function Values({ target, plain }) {
       ),
     ),
   );
-  const close = () => (setReplaced(plain), setEdit(undefined));
+  const close = () => setBegun(undefined);
   return div(
     { class: "stack" },
     siblings &&
@@ -71,7 +70,7 @@ export function Values({ target, plain }) {
         p("The key has changed since you began. If you save, what is new stays as a sibling."),
         button({ class: "small", onClick: close }, "Discard my text"),
       ),
-    edit && editor(target, edit, close),
+    edit && div({ class: "editor", onInput: () => setBegun(edit) }, editor(target, edit, close)),
   );
 }
 

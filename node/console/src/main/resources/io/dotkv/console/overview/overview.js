@@ -19,7 +19,7 @@ export function Overview() {
   const activity = useActivity();
   const { tone, sentence, advice } = lost
     ? { tone: "plain", sentence: "The state of the cluster is unknown.", advice: "This is what was last heard." }
-    : verdictOf(cluster);
+    : verdictOf(cluster, activity.data);
   const mark = tone === "good" || tone === "info" ? CHECK : EXCLAMATION;
   const problem = activity.problem ?? layout.problem;
   return div(

@@ -1,6 +1,9 @@
-/** @import { Cluster, Member } from "../api/types.js" */
+/** @import { Activity, Cluster, Member } from "../api/types.js" */
 /** @import { Tone } from "../ui/parts.js" */
 import { count, names, plural } from "../ui/format.js";
+
+/** Pulls mend a short lag by themselves. */
+const LAG_MILLIS = 30_000;
 
 /** @param {Member} member */
 export const isDown = (member) => member.health === "DEAD" || member.health === "LEFT";
@@ -11,9 +14,10 @@ export const movingIn = (cluster) => (cluster.partitionsJoining ?? 0) + (cluster
 /**
  * Says in one sentence whether the cluster is well, and in another what to do. The worst finding wins.
  * @param {Cluster} cluster
+ * @param {Activity} [activity]
  * @returns {{tone: Tone, sentence: string, advice: string}}
  */
-export function verdictOf(cluster) {
+export function verdictOf(cluster, activity) {
   const { members, partitions, replicas, wantedReplicas, partitionsWithoutQuorum = 0 } = cluster;
   const down = members.filter(isDown).map((member) => member.node);
   const suspects = members.filter((member) => member.health === "SUSPECT").map((member) => member.node);
@@ -54,6 +58,11 @@ export function verdictOf(cluster) {
   if (movingIn(cluster)) {
     const sentence = `The cluster is well, and moves ${plural(movingIn(cluster), "partition")}.`;
     return say("info", sentence, "Requests continue meanwhile. Cluster shows the progress.");
+  }
+  const behind = activity?.nodes.filter(({ lag }) => lag?.known && Number(lag.oldestMillis) > LAG_MILLIS) ?? [];
+  if (behind.length) {
+    const sentence = `All nodes are up, but ${some(behind.map(({ node }) => node))} ${behind.length === 1 ? "is" : "are"} catching up.`;
+    return say("warn", sentence, 'Reads at ONE can be outdated. If this lasts, run "dotkv cluster status".');
   }
   if (members.length === 1) {
     return say("info", "The node is well, and has the only copy of the data.", "Add two nodes to survive a lost disk.");
