@@ -85,8 +85,9 @@ test("a hash can be created and changed field by field", async () => {
   await fill(page, "Field", "second");
   await fill(page, "Value", "2");
   await press(page, "Put");
-  await press(page, "Remove first");
   await see(page, "2 elements");
+  await see(page, /^second$/);
+  await press(page, "Remove first");
   await answer(page, "Remove");
   await see(page, "1 element");
   const { elements } = await call(`${node}/v1/collections/scan?key=test/hash&kind=HASH`);

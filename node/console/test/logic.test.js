@@ -4,10 +4,12 @@ import { escaped, fromArray, toArray, unescaped } from "../src/main/resources/io
 import { accessOf } from "../src/main/resources/io/dotkv/console/app/access.js";
 import { ratesBetween } from "../src/main/resources/io/dotkv/console/overview/rates.js";
 
-test("all pairs of bytes survive their escapes", () => {
-  for (let pair = 0; pair < 65536; pair++) {
-    const array = Uint8Array.of(pair >> 8, pair & 255);
-    assert.equal(toArray(unescaped(escaped(fromArray(array), true))).join(), array.join());
+test("each byte survives its escape, beside those that have a meaning", () => {
+  for (let byte = 0; byte < 256; byte++) {
+    for (const other of [0x0a, 0x0d, 0x5c, 0x78, 0xc2, 0xff]) {
+      const array = Uint8Array.of(other, byte, other === 0xc2 ? 0x41 : other);
+      assert.deepEqual(toArray(unescaped(escaped(fromArray(array), true))), array);
+    }
   }
   for (const invalid of ["\\", "\\q", "\\x4"]) assert.throws(() => unescaped(invalid), /backslash/);
 });

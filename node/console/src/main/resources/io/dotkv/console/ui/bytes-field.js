@@ -7,6 +7,9 @@ import { button, div, input, label, p, textarea } from "./tags.js";
 
 /** @typedef {{text: string, escapes: boolean}} Draft */
 
+/** To wrap more would make typing slow. */
+const WRAPPED_CHARACTERS = 100_000;
+
 /**
  * @param {Bytes} bytes
  * @returns {Draft}
@@ -49,7 +52,9 @@ export function BytesField({ name, draft, change, multiline = false, required, p
   return div(
     { class: "field bytes" },
     label({ for: id }, name),
-    multiline ? textarea({ ...common, rows: 6 }) : input(common),
+    multiline
+      ? textarea({ ...common, rows: 6, wrap: draft.text.length > WRAPPED_CHARACTERS ? "off" : "soft" })
+      : input(common),
     button(
       {
         type: "button",
