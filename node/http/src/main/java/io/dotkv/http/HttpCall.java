@@ -7,7 +7,6 @@ import io.dotkv.http.codec.RequestTarget;
 import io.dotkv.http.route.ApiRequest;
 import io.dotkv.http.route.ApiRoute;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.proto.strict.v1.LockServiceGrpc;
 import io.dotkv.server.GuardedMethods;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.http.HttpExchange;
@@ -187,11 +186,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     }
 
     private Problem problemOf(Status status, @Nullable Metadata trailers) {
-        Problem problem = Problem.of(status, trailers, hasRequest && !route.isRead());
-        // A waiting call loses its role or token at any moment, and only a denial before its start tells an outcome.
-        return hasRequest && route.rpc().equals(LockServiceGrpc.getLockMethod())
-                ? problem.unknownUnlessTold()
-                : problem;
+        return Problem.of(status, trailers, hasRequest && !route.isRead());
     }
 
     /** To the handler, the call is cancelled. */

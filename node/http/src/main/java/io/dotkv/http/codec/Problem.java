@@ -35,7 +35,6 @@ public final class Problem extends RuntimeException {
     private final HttpResponseStatus status;
     private final JsonObject details = new JsonObject();
     private final HttpHeaders headers = new DefaultHttpHeaders();
-    private boolean isOutcomeTold;
 
     /** Of a request that has changed nothing. */
     public Problem(HttpResponseStatus status, String reason, String sentence) {
@@ -64,7 +63,6 @@ public final class Problem extends RuntimeException {
                 .orElse(failure.getCode().name());
         Problem problem = new Problem(statusOf(failure.getCode()), reason, full.getMessage());
         Optional<WriteOutcome> told = detail(full, WriteOutcome.class);
-        problem.isOutcomeTold = told.isPresent();
         if (told.map(write -> write.getOutcome() != Outcome.NOT_APPLIED)
                 .orElse(mayHaveWritten && isDoubtful(failure.getCode(), reason))) {
             problem.details.addProperty("outcome", Outcome.UNKNOWN.name());
@@ -101,10 +99,10 @@ public final class Problem extends RuntimeException {
                     NOT_FOUND,
                     ALREADY_EXISTS,
                     FAILED_PRECONDITION,
-                    UNAUTHENTICATED,
-                    PERMISSION_DENIED,
                     RESOURCE_EXHAUSTED,
                     UNIMPLEMENTED -> false;
+            // A denial tells no outcome if it has ended a call that was waiting, such as for a lock.
+            case UNAUTHENTICATED, PERMISSION_DENIED -> !reason.equals("FOREIGN_GROUP");
             case UNAVAILABLE -> !UNAVAILABLE_UNAPPLIED.contains(reason);
             case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, ABORTED, INTERNAL, DATA_LOSS -> true;
         };
@@ -123,15 +121,6 @@ public final class Problem extends RuntimeException {
             case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
             case OK, UNKNOWN, INTERNAL, DATA_LOSS -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
         };
-    }
-
-    /** Makes the outcome of a denial unknown, unless the rpc has told one. */
-    public Problem unknownUnlessTold() {
-        if (!isOutcomeTold
-                && (status.equals(HttpResponseStatus.UNAUTHORIZED) || status.equals(HttpResponseStatus.FORBIDDEN))) {
-            details.addProperty("outcome", Outcome.UNKNOWN.name());
-        }
-        return this;
     }
 
     /** Adds a header to its response. */

@@ -40,10 +40,10 @@ class ProblemTest {
     @Test
     void aDenialThatEndsAWaitIsUnknown() {
         com.google.rpc.Status.Builder denial = ErrorStatus.of(Code.UNAUTHENTICATED, "INVALID_TOKEN", "");
-        assertThat(problem(denial, true).unknownUnlessTold().json()).contains("UNKNOWN");
+        assertThat(problem(denial, true).json()).contains("UNKNOWN");
         denial.addDetails(Any.pack(
                 WriteOutcome.newBuilder().setOutcome(Outcome.NOT_APPLIED).build()));
-        assertThat(problem(denial, true).unknownUnlessTold().json()).contains("NOT_APPLIED");
+        assertThat(problem(denial, true).json()).contains("NOT_APPLIED");
     }
 
     @Test
