@@ -32,7 +32,7 @@ class DocumentsTest {
 
     /** Of gRPC and of the JDK. */
     private static final Set<String> OF_OTHERS =
-            Set.of("BadRequest", "ErrorInfo", "OutOfMemoryError", "RetryInfo", "ServiceLoader");
+            Set.of("BadRequest", "ErrorInfo", "EventSource", "OutOfMemoryError", "RetryInfo", "ServiceLoader");
 
     private static List<Path> documents() {
         return files(path -> path.toString().endsWith(".md"));

@@ -197,6 +197,7 @@ final class DemoTest {
     }
 
     @Test
+    @Tag("soak")
     void theControlsCutOffLoadPauseAndKill() throws Exception {
         Process demo = startDividedDemo();
         assertThat(hasSaid("http://" + endpoint(1))).isTrue();

@@ -112,10 +112,6 @@ final class Demo {
     private List<String> arguments(DemoNode node) {
         List<String> arguments =
                 new ArrayList<>(node.arguments(plans(), ProcessHandle.current().pid()));
-        if (System.getenv("DOTKV_REBALANCE_AFTER") == null) {
-            // An added node begins to fill while the person still looks.
-            arguments.addAll(List.of("--rebalance-after", "2s"));
-        }
         arguments.addAll(List.of("--demo-link", cuts().file().toString()));
         return arguments;
     }

@@ -12,9 +12,9 @@ final class HttpOptions {
             names = "--http-hosts",
             paramLabel = "NAME",
             split = ",",
-            description =
-                    "Further host names under which the node answers HTTP without TLS, such as db.example.com or "
-                            + "*.svc.cluster.local. Default: IP addresses, localhost, and the hosts of --listen and --advertise.")
+            description = "Further host names under which the node answers HTTP without TLS, such as db.example.com or "
+                    + "*.example.com. It always takes IP addresses, localhost, and the hosts of --listen and "
+                    + "--advertise. Default: none.")
     private List<String> hosts = List.of();
 
     List<String> hosts() {
