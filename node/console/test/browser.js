@@ -8,10 +8,33 @@ import { chromium } from "playwright-core";
 const PATIENCE_MILLIS = 90_000;
 const SOURCES = new URL("../src/main/resources/io/dotkv", import.meta.url).pathname;
 
+/** What would call the network, and the parts of a window that cost more time than the page. */
+const UNWANTED = [
+  "OptimizationHints",
+  "NetworkTimeServiceQuerying",
+  "MediaRouter",
+  "AimEnabled",
+  "HttpsUpgrades",
+  "PaintHolding",
+  "InitialWebUI",
+  "WebUIReloadButton",
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  "WebUIOmniboxFullPopup",
+  "PreloadTopChromeWebUI",
+  "SpareRendererForSitePerProcess",
+];
+
 export function launch() {
   return chromium.launch({
     executablePath: execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim(),
-    args: ["--disable-background-networking", "--disable-component-update", "--no-proxy-server", "--disable-gpu"],
+    args: [
+      "--disable-background-networking",
+      "--disable-component-update",
+      "--no-proxy-server",
+      "--disable-gpu",
+      `--disable-features=${UNWANTED.join()}`,
+    ],
   });
 }
 
@@ -92,14 +115,17 @@ export const answer = (page, name) => page.getByRole("dialog").getByRole("button
  */
 export async function assertAccessible(page) {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source);
-  for (const [colorScheme, width] of /** @type {const} */ ([
-    ["dark", 375],
-    ["light", 1280],
+  // The other rules give the same result for any theme and width.
+  const runOnly = ["color-contrast", "link-in-text-block", "scrollable-region-focusable"];
+  for (const [colorScheme, width, rules] of /** @type {const} */ ([
+    ["dark", 375, { runOnly }],
+    ["light", 1280, {}],
   ])) {
+    const options = JSON.stringify({ ...rules, preload: false, resultTypes: ["violations"] });
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 800 });
     const violations = /** @type {axe.Result[]} */ (
-      await page.evaluate("axe.run({preload: false, resultTypes: ['violations']}).then((result) => result.violations)")
+      await page.evaluate(`axe.run(${options}).then((result) => result.violations)`)
     );
     const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
     assert.deepEqual(

@@ -29,8 +29,9 @@ export async function writeSamples(node, mark) {
       rawValue: Buffer.from(m("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0@\0\0\0@"), "latin1").toString("base64"),
     },
   ]);
-  const group = `group=${encodeURIComponent(m("mailer"))}&prefix=orders/&mode=EVENTS&untilCaughtUp=true`;
-  const events = await (await fetch(`${node}/v1/watch?${group}`)).text();
+  const body = JSON.stringify({ group: m("mailer"), prefix: "orders/", mode: "EVENTS", untilCaughtUp: true });
+  const headers = { "Content-Type": "application/json" };
+  const events = await (await fetch(`${node}/v1/watch`, { method: "POST", headers, body })).text();
   await post("groups", { group: m("mailer"), token: [...events.matchAll(/^id: ?(.+)$/gm)].at(-1)?.[1] });
   for (const value of ["placed", "paid", "shipped"]) await putAll(node, [{ key: m("orders/1001"), value: m(value) }]);
 

@@ -5,6 +5,7 @@ import { adminToken, call, setting } from "./nodes.js";
 import { enter, scenes, userScenes, writeSamples } from "./scenes.js";
 
 const node = setting("CONSOLE_DEMO");
+const WARM_UP_MILLIS = 20_000;
 /** The charts fill meanwhile. */
 const LOAD_MILLIS = 62_000;
 const FORMS = /** @type {const} */ ([
@@ -39,9 +40,11 @@ for (const scene of await userScenes(setting("CONSOLE_SECURED"), adminToken(), "
 }
 await secured.close();
 
-await call(`${node}/v1/demo`, { action: "DEMO_ACTION_START_LOAD" });
 await writeSamples(node, "");
+await call(`${node}/v1/demo`, { action: "DEMO_ACTION_START_LOAD" });
 const { page, close } = await open(browser, node, { expected: /./ });
+await page.waitForTimeout(WARM_UP_MILLIS);
+await page.reload();
 await page.waitForTimeout(LOAD_MILLIS);
 for (const scene of scenes(node, "")) {
   await enter(page, scene);

@@ -1,6 +1,6 @@
 // One function for each element: p("text") or p({class: "hint"}, "text"). A string is always text, never markup.
 /** @import { JSX, VNode } from "preact" */
-import { h, isValidElement } from "preact";
+import { h } from "preact";
 
 /** @typedef {VNode<any> | string | number | boolean | null | undefined} Leaf */
 /** @typedef {Leaf | (Leaf | (Leaf | Leaf[])[])[]} Child */
@@ -11,10 +11,9 @@ import { h, isValidElement } from "preact";
  * @returns {(first?: JSX.IntrinsicElements[T] | Child, ...children: Child[]) => VNode<any>}
  */
 function tag(name) {
-  return (first, ...children) =>
-    first && typeof first === "object" && !Array.isArray(first) && !isValidElement(first)
-      ? h(name, /** @type {any} */ (first), ...children)
-      : h(name, null, first, ...children);
+  // A node of Preact has no constructor, and an array has another.
+  return (/** @type {any} */ first, ...children) =>
+    first?.constructor === Object ? h(String(name), first, ...children) : h(String(name), null, first, ...children);
 }
 
 export const a = tag("a");
