@@ -30,6 +30,7 @@ import io.dotkv.proto.cluster.v1.DecommissionRequest;
 import io.dotkv.proto.cluster.v1.ProbeRequest;
 import io.dotkv.proto.feed.v1.CommitRequest;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
+import io.dotkv.proto.feed.v1.ListGroupsRequest;
 import io.dotkv.proto.feed.v1.WatchRequest;
 import io.dotkv.proto.feed.v1.WatchResponse;
 import io.dotkv.proto.node.v1.GetActivityRequest;
@@ -697,8 +698,18 @@ final class AccessControlTest {
                 .setToken(Iterators.getLast(owner.watch(join)).getToken())
                 .build();
         var _ = owner.commit(commit);
+        var _ = Iterators.getLast(
+                owner.watch(join.toBuilder().setGroup("mail/second").build()));
         var other =
                 FeedServiceGrpc.newBlockingStub(user("curious", "read mail/")).withDeadlineAfter(PATIENCE);
+        for (String guess : List.of("zz", "mai")) {
+            ListGroupsRequest list = ListGroupsRequest.newBuilder()
+                    .setPrefix(guess)
+                    .setPageSize(1)
+                    .build();
+            var stranger = FeedServiceGrpc.newBlockingStub(caller("client")).withDeadlineAfter(PATIENCE);
+            assertThat(stranger.listGroups(list).getNextPageToken()).as(guess).isNotEmpty();
+        }
         assertThatThrownBy(() -> other.commit(commit)).hasMessageContaining("PERMISSION_DENIED");
         assertThatThrownBy(() -> other.watch(join).next()).hasMessageContaining("belongs to another user");
         var _ = FeedServiceGrpc.newBlockingStub(user("postmaster", "read-write mail/"))

@@ -55,11 +55,20 @@ record GroupReports(RequestPorts port, Scheduler scheduler, StrictKeys keys) {
                 KeySpace.CONSUMERS,
                 name -> Result.then(keys.read(KeySpace.CONSUMERS.row(name), request.deadlineNanos()), read -> {
                     Named named = new Named(name, new ConsumerGroup(read.group()));
-                    return Result.done(named.group.exists() && isShown(named, caller) ? List.of(named) : List.of());
+                    return Result.done(
+                            name.startsWith(request.prefix()) && named.group.exists() && isShown(named, caller)
+                                    ? List.of(named)
+                                    : List.of());
                 }),
                 Named::bytes);
+        // Whether a further page follows would tell the names of hidden groups, byte by byte.
+        boolean mayProbe =
+                caller.has(Access.Role.OPERATE.anywhere()) || caller.has(Access.Role.READ.on(request.prefix()));
+        ListRequest scanned = mayProbe
+                ? request
+                : new ListRequest(Bytes.EMPTY, request.token(), request.size(), request.deadlineNanos());
         return Result.then(
-                scan.page(query, request),
+                scan.page(query, scanned),
                 page -> clocks(!page.items().isEmpty(), request.deadlineNanos())
                         .thenApply(clocks -> new Result.Done<>(new Listing<>(
                                 page.items().stream()
