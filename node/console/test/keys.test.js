@@ -39,6 +39,20 @@ test("an edit keeps the expiry and all other bytes, also of a value that is show
   }
 });
 
+test("a merge does not expire if one of the siblings does not", async () => {
+  const key = "test/merge";
+  const { context } = (await putAll(node, [{ key, value: "base" }])).results[0].put;
+  await putAll(node, [
+    { key, value: "lasting", context },
+    { key, value: "expiring", context, ttl: "3600s" },
+  ]);
+  await visit({ key });
+  await page.locator(".siblings li", { hasText: "expiring" }).getByRole("button", { name: "Start from this" }).click();
+  await press(page, "Merge 2 siblings");
+  await page.getByRole("button", { name: "Edit", exact: true }).waitFor();
+  assert.deepEqual(await valuesOf(node, key), [{ bytes: Buffer.from("expiring"), expiresAt: undefined }]);
+});
+
 test("a binary key can be created, found, given an expiry, and deleted after a question", async () => {
   const key = Buffer.from("test/\xff +%#/..", "latin1");
   await visit({ new: "1", prefix: "test/\\xff" });
@@ -75,7 +89,7 @@ test("keys are listed in pages, and one without a history says so", async () => 
   await see(page, "No history is kept for this key");
 });
 
-test("a hash can be created and changed field by field", async () => {
+test("a hash can be changed field by field, and created only once", async () => {
   await visit({ new: "1" });
   await fill(page, "Key", "test/hash");
   await page.getByLabel("Type").selectOption("Hash");
@@ -90,12 +104,20 @@ test("a hash can be created and changed field by field", async () => {
   await press(page, "Remove first");
   await answer(page, "Remove");
   await see(page, "1 element");
+  await visit({ new: "1" });
+  await fill(page, "Key", "test/hash");
+  await page.getByLabel("Type").selectOption("Hash");
+  await fill(page, "Field", "third");
+  await press(page, "Create");
+  await see(page, "This key has a value already");
+  await press(page, "Dismiss");
   const { elements } = await call(`${node}/v1/collections/scan?key=test/hash&kind=HASH`);
   assert.deepEqual(elements, [{ member: "second", value: "2" }]);
 });
 
 test("a write whose answer is lost has an unknown outcome, and its retry counts once", async () => {
-  await call(`${node}/v1/types`, { key: "test/counter", counter: { add: "700" } });
+  await call(`${node}/v1/types`, { key: "test/counter", counter: { add: "700" }, ttl: "3600s" });
+  const { expiries } = (await call(`${node}/v1/types?key=test/counter`)).content;
   await visit({ key: "test/counter" });
   await fill(page, "Amount", "5");
   await page.route("**/v1/types", (route) => route.fetch().then(() => route.abort()), { times: 1 });
@@ -104,7 +126,8 @@ test("a write whose answer is lost has an unknown outcome, and its retry counts 
   const retried = page.waitForResponse("**/v1/types");
   await press(page, "Retry the same change");
   assert.ok((await retried).ok());
-  assert.equal((await call(`${node}/v1/types?key=test/counter`)).content.counter.value, "705");
+  const { content } = await call(`${node}/v1/types?key=test/counter`);
+  assert.deepEqual([content.counter.value, content.expiries], ["705", expiries]);
 });
 
 test("a strict key is not saved over a change that the user has not seen", async () => {

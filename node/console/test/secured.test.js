@@ -27,7 +27,7 @@ test("a secured node asks for a token, and a reader of one prefix gets only that
   assert.doesNotMatch(await admin.page.locator("main").innerText(), /demo|Kill/);
 
   await admin.page.getByRole("link", { name: "Users" }).click();
-  await fill(admin.page, "Name", "<b>reader</b>");
+  await fill(admin.page, "New user", "<b>reader</b>");
   await press(admin.page, "Create user");
   await fill(admin.page, "Find", "reader");
   await fill(admin.page, "Prefix", "cart:");

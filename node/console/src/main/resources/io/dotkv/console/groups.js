@@ -14,7 +14,7 @@ import { code, div, span } from "./ui/tags.js";
 
 /** Each page asks a majority of every partition. */
 const POLL_MILLIS = 5000;
-const COLUMNS = ["Group", "Watches", "Owner", "Members", "Behind", "Committed up to", ""];
+const COLUMNS = ["Group", "Behind", "Watches", "Owner", "Members", "Committed up to", ""];
 
 export function Groups() {
   const { access } = useSession();
@@ -28,10 +28,10 @@ export function Groups() {
   );
   const row = (/** @type {Group} */ group) => [
     inline(group.name),
+    behind(group),
     watched(group),
     group.owner ? inline(group.owner) : "–",
     count(group.members),
-    behind(group),
     group.lastCommit && group.committedUpTo ? when(group.committedUpTo) : group.lastCommit ? "unknown" : "no commit",
     access.writes(group.name) &&
       h(ActionButton, {
@@ -79,7 +79,7 @@ function watched({ watches }) {
 /** @param {Group} group */
 function behind({ eventsBehind, partitionsBehind, partitions, partitionsUnknown }) {
   return div(
-    { class: "row" },
+    { class: "row behind" },
     partitionsBehind > 0 &&
       `${plural(eventsBehind, "write")} in ${count(partitionsBehind)} of ${count(partitions)} partitions`,
     partitionsUnknown > 0 && badge("warn", `${plural(partitionsUnknown, "partition")} unknown`),

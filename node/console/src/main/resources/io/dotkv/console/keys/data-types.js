@@ -14,11 +14,11 @@ import { count } from "../ui/format.js";
 import { badge, field, hint, when } from "../ui/parts.js";
 import { button, div, h3, li, section, span, strong, ul } from "../ui/tags.js";
 import { Collection } from "./collection.js";
-import { writeOf } from "./store.js";
+import { latest, writeOf } from "./store.js";
 
 /**
  * Applies a change to the key or to one field of its map. Missing where nothing may be changed.
- * @typedef {((change: FieldChange, requestId: string) => Promise<void>) | undefined} Update
+ * @typedef {((change: FieldChange, requestId: string, expiresAt?: string) => Promise<void>) | undefined} Update
  */
 
 const STEP = 50;
@@ -61,7 +61,8 @@ export function DataTypes({ target, state, content, version }) {
     map: kinds.includes("HASH") ? undefined : content.map,
   };
   /** @type {Update} */
-  const update = (change, id) => post("/v1/types", { ...writeOf(target, id), ...change }).then(target.changed);
+  const update = (change, id, expiresAt) =>
+    post("/v1/types", { ...writeOf(target, id), ...change, expiresAt }).then(target.changed);
   return div(
     { class: "stack wide" },
     kinds.map((kind) => {
@@ -84,6 +85,9 @@ function parts(content, update) {
     const expiry = ends.length > 0 && hint(type.endsWith("SET") ? "an element expires " : "expires ", when(ends[0]));
     return section({ class: "stack tight" }, div({ class: "row" }, h3(title), expiry), ...children);
   };
+  // A change without an instant would make an expiring part permanent.
+  const end = (/** @type {string} */ type) =>
+    latest(content.expiries.filter((e) => e.type === type).map((e) => e.expiresAt));
   const flagPart = (/** @type {"flag" | "disableWinsFlag"} */ name, /** @type {boolean} */ on) =>
     div(
       { class: "row" },
@@ -92,16 +96,32 @@ function parts(content, update) {
         h(ActionButton, {
           label: on ? "Switch off" : "Switch on",
           class: "small",
-          run: (id) => update({ [name]: on ? { disable: true } : { enable: true } }, id),
+          run: (id) =>
+            update(
+              { [name]: on ? { disable: true } : { enable: true } },
+              id,
+              end(name === "flag" ? "FLAG" : "DISABLE_WINS_FLAG"),
+            ),
         }),
     );
   const registerPart = (/** @type {"register" | "lastWrite"} */ name, /** @type {Bytes[]} */ values) => [
     ...values.map((value) => div(inline(value, 2000))),
-    update && h(Entry, { name: "New value", verb: "Set", run: (v, id) => update({ [name]: toField("value", v) }, id) }),
+    update &&
+      h(Entry, {
+        name: "New value",
+        verb: "Set",
+        run: (v, id) =>
+          update({ [name]: toField("value", v) }, id, end(name === "register" ? "REGISTER" : "LAST_WRITE")),
+      }),
   ];
   return [
     counter &&
-      part("Counter", "COUNTER", strong({ class: "figure" }, count(counter.value)), update && h(Addition, { update })),
+      part(
+        "Counter",
+        "COUNTER",
+        strong({ class: "figure" }, count(counter.value)),
+        update && h(Addition, { update, expiresAt: end("COUNTER") }),
+      ),
     set && part("Set", "SET", setPart("set", set, update)),
     removeWinsSet && part("Remove-wins set", "REMOVE_WINS_SET", setPart("removeWinsSet", removeWinsSet, update)),
     flag && part("Flag", "FLAG", flagPart("flag", flag.state === "ON")),
@@ -145,7 +165,9 @@ function mapPart(map, update) {
   const item = (/** @type {typeof fields[0]} */ { name, content }) => {
     /** @type {Update} An update can name only fields that are text. */
     const inner =
-      update && typeof name === "string" ? (c, id) => update({ map: { fields: { [name]: c } } }, id) : undefined;
+      update && typeof name === "string"
+        ? (c, ...rest) => update({ map: { fields: { [name]: c } } }, ...rest)
+        : undefined;
     return li(
       { key: toBase64(name), class: "stack tight" },
       div(
@@ -193,12 +215,12 @@ function Entry({ name, verb, run }) {
   );
 }
 
-/** @param {{update: NonNullable<Update>}} props */
-function Addition({ update }) {
+/** @param {{update: NonNullable<Update>, expiresAt?: string}} props */
+function Addition({ update, expiresAt }) {
   const [add, setAdd] = useState("1");
   return h(
     ActionForm,
-    { label: "Add", run: (id) => update({ counter: { add } }, id) },
+    { label: "Add", run: (id) => update({ counter: { add } }, id, expiresAt) },
     field("Amount", add, setAdd, { required: true, pattern: "-?[0-9]+", title: "A whole number" }),
   );
 }

@@ -14,16 +14,16 @@ const FILE_BYTES = 16 << 20;
 
 /**
  * Edits the whole of a value, which it takes once, when it opens.
- * @param {{name: string, verb: string, value: () => Bytes, expires: boolean, cancel?: () => void,
+ * @param {{name: string, verb: string, value: () => Bytes, expires: boolean, cancel?: () => void, retryMillis?: number,
  *   save: (value: Bytes, ttl: string | undefined, requestId: string) => Promise<void>}} props
  */
-export function Editor({ name, verb, value, expires, cancel, save }) {
+export function Editor({ name, verb, value, expires, cancel, retryMillis, save }) {
   const [draft, setDraft] = useState(() => draftOf(value(), true));
   const [ttl, setTtl] = useState("");
   const run = async (/** @type {string} */ requestId) => save(bytesOf(draft), ttlOf(ttl), requestId);
   return h(
     ActionForm,
-    { label: verb, class: "stack", done: "Saved", cancel, run },
+    { label: verb, class: "stack", done: "Saved", cancel, retryMillis, run },
     h(BytesField, { name, draft, change: setDraft, multiline: true, focus: Boolean(cancel) }),
     div({ class: "fields" }, ttlField(ttl, setTtl, expires ? "as it is" : "never"), fileField(setDraft)),
   );

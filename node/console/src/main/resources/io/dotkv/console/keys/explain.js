@@ -39,7 +39,7 @@ export function Explain({ target }) {
         ),
       grid(
         "Replicas",
-        ["Replica", "State", "#Values", "#Size", "#Parts of data types"],
+        ["Replica", "State", "#Values", "#Size", "#Elements"],
         replicas.map((r) => [
           r.node,
           state(r),

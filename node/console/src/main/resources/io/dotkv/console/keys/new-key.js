@@ -2,20 +2,21 @@
 /** @import { Params } from "../app/route.js" */
 /** @import { Levels } from "./keys.js" */
 import { h } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { escaped, toField } from "../api/bytes.js";
 import { post } from "../api/client.js";
+import { bytesIn } from "../app/prefix.js";
 import { link } from "../app/route.js";
 import { useSession } from "../app/session.js";
 import { ActionForm } from "../ui/actions.js";
 import { BytesField, bytesOf, draftOf } from "../ui/bytes-field.js";
 import { names, ttlOf } from "../ui/format.js";
-import { card, choice, field, hint, ttlField } from "../ui/parts.js";
+import { card, choice, field, note, ttlField } from "../ui/parts.js";
 import { div } from "../ui/tags.js";
 import { elementFields, elementOf, KINDS, NO_ELEMENT } from "./elements.js";
 import { fileField } from "./editor.js";
-import { put, writeOf } from "./store.js";
-import { changeStrict } from "./strict.js";
+import { exists, put, writeOf } from "./store.js";
+import { changeStrict, STRICT_RETRY_MILLIS } from "./strict.js";
 
 const TYPES = /** @type {[keyof typeof KINDS | "VALUE" | "COUNTER", string][]} */ (
   Object.entries({ VALUE: "Value", COUNTER: "Counter", ...KINDS })
@@ -33,12 +34,19 @@ export function NewKey({ params, levels, prefix, created }) {
   const [element, setElement] = useState(NO_ELEMENT);
   const [ttl, setTtl] = useState("");
 
+  const checked = useRef("");
+  const typed = name.escapes ? bytesIn(name.text) : name.text;
+
   const run = async (/** @type {string} */ requestId) => {
     const key = bytesOf(name);
     if (!access.writes(key)) throw new Error(`Your roles allow only keys that begin with ${names(access.writable)}.`);
     const write = writeOf({ key, writes: levels.writes }, requestId);
     // A condition needs the role read.
     const reader = access.reads(key);
+    // A retry would find its own first attempt.
+    if (reader && !strict && checked.current !== requestId && (await exists(key, levels.reads)))
+      throw new Error(EXISTS);
+    checked.current = requestId;
     if (type === "COUNTER") {
       await post("/v1/types", { ...write, counter: { add: amount }, ttl: ttlOf(ttl) });
     } else if (type !== "VALUE") {
@@ -68,10 +76,12 @@ export function NewKey({ params, levels, prefix, created }) {
   return card(
     strict ? "New strict key" : "New key",
     null,
-    !access.readable.length && hint("Your roles allow writing, but not reading. A write replaces what the key has."),
+    access.writes(typed) &&
+      !access.reads(typed) &&
+      note("warn", "You may write this key, but not read it. If it exists, this changes what it has."),
     h(
       ActionForm,
-      { label: "Create", class: "stack", done: "Created", run },
+      { label: "Create", class: "stack", done: "Created", retryMillis: strict ? STRICT_RETRY_MILLIS : undefined, run },
       div(
         { class: "fields" },
         h(BytesField, { name: "Key", draft: name, change: setName, required: true, focus: true }),

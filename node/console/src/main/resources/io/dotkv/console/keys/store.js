@@ -44,6 +44,21 @@ export async function readKey({ key, reads }, signal) {
 }
 
 /**
+ * A check before a write. Its failure is no unknown outcome, because nothing was sent yet.
+ * @param {Bytes} key
+ * @param {Consistency} consistency
+ */
+export async function exists(key, consistency) {
+  try {
+    const { results } = await post("/v1/batch/get", { gets: [{ ...toField("key", key), consistency }] });
+    const found = succeeded(results[0]).get;
+    return Boolean(found?.values.length || found?.types.length);
+  } catch (cause) {
+    throw new Error(Problem.of(cause).message, { cause });
+  }
+}
+
+/**
  * The fields that every write of the key has.
  * @param {Pick<Target, "key" | "writes">} target
  * @param {string} requestId
@@ -67,4 +82,13 @@ export async function deleteKey(request) {
 function succeeded(result) {
   if (result.failure) throw Problem.ofBatch(result.failure);
   return result;
+}
+
+/**
+ * The last of some instants of expiry, where a missing one means never.
+ * @param {(string | undefined)[]} instants
+ */
+export function latest(instants) {
+  const millis = (/** @type {string | undefined} */ instant) => (instant ? Date.parse(instant) : Infinity);
+  return instants.reduce((last, instant) => (millis(instant) > millis(last) ? instant : last), instants[0]);
 }

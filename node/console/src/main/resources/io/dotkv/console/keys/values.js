@@ -10,7 +10,7 @@ import { plural, size } from "../ui/format.js";
 import { facts, note, when } from "../ui/parts.js";
 import { button, div, li, p, strong, ul } from "../ui/tags.js";
 import { Editor } from "./editor.js";
-import { put, writeOf } from "./store.js";
+import { latest, put, writeOf } from "./store.js";
 
 /**
  * An edit: the values that it replaces, and the one from which it starts.
@@ -70,21 +70,25 @@ export function Values({ target, plain }) {
         p("The key has changed since you began. If you save, what is new stays as a sibling."),
         button({ class: "small", onClick: close }, "Discard my text"),
       ),
-    edit && div({ class: "editor", onInput: () => setBegun(edit) }, editor(target, edit, close)),
+    edit && div({ class: "editor", onInput: () => setBegun(edit) }, editor(target, edit, plain, close)),
   );
 }
 
 /**
  * @param {Target} target
  * @param {Edit} edit
+ * @param {PlainValues} now
  * @param {() => void} close
  */
-function editor(target, { seen, from }, close) {
+function editor(target, { seen, from }, now, close) {
   const start = seen.values.at(from);
   const merging = seen.values.length > 1;
+  // The new value lives as long as the longest of those that it replaces. Their expiry may have changed meanwhile.
+  const replaced = seen.values.map((value) => now.values.find(({ dot }) => dot === value.dot) ?? value);
+  const expiresAt = latest(replaced.map((value) => value.expiresAt));
   /** @type {(value: Bytes, ttl: string | undefined, requestId: string) => Promise<void>} */
   const save = async (value, ttl, requestId) => {
-    const expiry = ttl ? { ttl } : { expiresAt: start?.expiresAt };
+    const expiry = ttl ? { ttl } : { expiresAt };
     await put({ ...writeOf(target, requestId), ...toField("value", value), ...expiry, context: seen.context });
     close();
     target.changed();
@@ -94,7 +98,7 @@ function editor(target, { seen, from }, close) {
     name: merging ? "Merged value" : "Value",
     verb: merging ? `Merge ${seen.values.length} siblings` : "Save",
     value: () => (start ? valueOf(start) : ""),
-    expires: Boolean(start?.expiresAt),
+    expires: Boolean(expiresAt),
     cancel: merging ? undefined : close,
     save,
   });

@@ -132,7 +132,8 @@ function optionsOf(card, lines, point) {
     series: [
       {},
       ...lines.map(({ colour }) => ({
-        width: 1.75,
+        // The second line can lie on the first.
+        width: colour === "first" ? 2.5 : 1.5,
         points: { show: false },
         stroke: () => style(`.${colour}`).color,
         fill: () => faint(style(`.${colour}`).color),

@@ -90,7 +90,7 @@ export function demoBadges({ demo }, node) {
   return [
     process?.cutOff && badge("warn", "Cut off"),
     process?.state === "PROCESS_STATE_PAUSED" && badge("warn", "Paused"),
-    process?.state === "PROCESS_STATE_STOPPED" && badge("plain", "No process"),
+    process?.state === "PROCESS_STATE_STOPPED" && badge("plain", "Off"),
     process?.state === "PROCESS_STATE_STARTING" && badge("info", "Starting"),
   ];
 }

@@ -85,6 +85,8 @@ export function copyProgress(node, activity) {
   return div(
     { class: "stack tight" },
     progress({ value: Number(copiedBytes), max: Number(totalBytes) || 1, "aria-label": `Copied by ${node}` }),
-    hint(`${node} copies ${plural(partitions, "partition")}: ${size(copiedBytes)} of about ${size(totalBytes)}`),
+    hint(
+      `${node} copies ${plural(partitions, "partition")}: ${Math.floor((100 * Number(copiedBytes)) / (Number(totalBytes) || 1))} % of ${size(totalBytes)}`,
+    ),
   );
 }

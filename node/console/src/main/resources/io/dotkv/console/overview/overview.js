@@ -23,7 +23,7 @@ export function Overview() {
   const mark = tone === "good" || tone === "info" ? CHECK : EXCLAMATION;
   const problem = activity.problem ?? layout.problem;
   return div(
-    { class: "stack wide" },
+    { class: `stack wide ${lost ? "outdated" : ""}` },
     div(
       { class: `verdict ${tone}` },
       svg({ class: "icon", viewBox: "0 0 24 24", "aria-hidden": true }, path({ d: mark })),

@@ -14,10 +14,14 @@ import { button, dialog, div, form, h2, p, strong } from "./tags.js";
  * @property {string} [done] what to say after a success
  * @property {Question} [ask] for what cannot be undone
  * @property {boolean} [once] true if a retry could apply it twice
+ * @property {number} [retryMillis] for how long the cluster surely knows its request id
  */
 /** @typedef {{tone: string, title: string, text?: string, retry?: () => void}} Outcome */
 
 const DONE_MILLIS = 4000;
+/** The cluster knows the id of an ordinary write for 20 minutes. */
+const RETRY_MILLIS = 15 * 60_000;
+const TOO_LATE = "A retry could now apply the change twice. Look at the data, and repeat it only if it is missing.";
 
 let report = (/** @type {Outcome | undefined} */ outcome) => void outcome;
 let confirmed = (/** @type {Question} */ question) => Promise.resolve(!question);
@@ -25,14 +29,18 @@ let confirmed = (/** @type {Question} */ question) => Promise.resolve(!question)
 /** @param {Action} action */
 export async function act(action) {
   if (action.ask && !(await confirmed(action.ask))) return;
-  await attempt(action, Array.from(crypto.getRandomValues(new Uint8Array(16)), hex).join(""));
+  await attempt(action, Array.from(crypto.getRandomValues(new Uint8Array(16)), hex).join(""), Date.now());
 }
 
 /**
  * @param {Action} action
  * @param {string} requestId
+ * @param {number} began when the first attempt was made
  */
-async function attempt(action, requestId, retried = false) {
+async function attempt(action, requestId, began, retried = false) {
+  if (retried && Date.now() - began > (action.retryMillis ?? RETRY_MILLIS)) {
+    return report({ tone: "warn", title: "The outcome is unknown", text: TOO_LATE });
+  }
   report(undefined);
   try {
     await action.run(requestId);
@@ -41,7 +49,7 @@ async function attempt(action, requestId, retried = false) {
     const problem = Problem.of(error);
     // The refusal of a retry says nothing about the first attempt.
     if (problem.unknown || retried) {
-      const retry = action.once ? undefined : () => attempt(action, requestId, true);
+      const retry = action.once ? undefined : () => attempt(action, requestId, began, true);
       const text = `The change may have been applied, or may be later. ${problem.message}`;
       report({ tone: "warn", title: "The outcome is unknown", text, retry });
     } else {

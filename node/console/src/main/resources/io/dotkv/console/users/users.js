@@ -75,7 +75,11 @@ function AllUsers() {
         h(
           ActionForm,
           { label: "Create user", done: "Created", run: () => change({ createUser: name }).then(() => setName("")) },
-          field("Name", name, setName, { required: true, pattern: "[!-~]{1,320}", title: "ASCII, without a space" }),
+          field("New user", name, setName, {
+            required: true,
+            pattern: "[!-~]{1,320}",
+            title: "ASCII, without a space",
+          }),
         ),
       ),
       !found.length && div({ class: "card" }, empty("No users")),
