@@ -391,7 +391,7 @@ final class AccessControlTest {
     @ParameterizedTest
     @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
     void httpHasThePrefixesTheQuotasAndTheAuditLogOfGrpc(HttpClient.Version version) throws Exception {
-        String name = "web" + version.ordinal();
+        String name = version == HttpClient.Version.HTTP_2 ? "web2" : "web1";
         var _ = user(name, "read-write app/");
         try (HttpClient client = browser(name, version)) {
             String large = "v".repeat(1 << 20);

@@ -13,6 +13,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -38,7 +39,7 @@ final class ControlPort implements AutoCloseable {
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
         secret = HexFormat.of().formatHex(random);
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(DemoNode.LOOPBACK, 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral(DemoNode.LOOPBACK), 0))
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .addService(service)
                 .intercept(new SecretCheck())

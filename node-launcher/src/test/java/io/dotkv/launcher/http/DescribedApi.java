@@ -6,9 +6,11 @@ import com.google.common.base.Splitter;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.dotkv.launcher.node.SharedNode;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -24,10 +26,10 @@ final class DescribedApi implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static @Nullable JsonObject described;
 
-    record Answer(int status, java.net.http.HttpHeaders headers, byte[] body) {
+    record Answer(int status, HttpHeaders headers, ByteString body) {
 
         String text() {
-            return new String(body, StandardCharsets.UTF_8);
+            return body.toStringUtf8();
         }
 
         JsonObject json() {
@@ -93,7 +95,7 @@ final class DescribedApi implements AutoCloseable {
                         (headers.length == 0 ? request : request.headers(headers)).build(),
                         HttpResponse.BodyHandlers.ofByteArray())
                 .join();
-        return new Answer(response.statusCode(), response.headers(), response.body());
+        return new Answer(response.statusCode(), response.headers(), ByteString.copyFrom(response.body()));
     }
 
     JsonObject resolved(JsonElement part) {

@@ -48,7 +48,7 @@ class HttpValuesTest {
                         .status())
                 .isEqualTo(204);
         Answer got = api.call("GET /v1/keys/page.html", "", "Accept", "text/html");
-        assertThat(got.body()).isEqualTo(value);
+        assertThat(got.body().toByteArray()).isEqualTo(value);
         assertThat(got.header("content-type")).isEqualTo("application/octet-stream");
         assertThat(got.header("x-content-type-options")).isEqualTo("nosniff");
         assertThat(got.header("content-security-policy")).contains("sandbox");

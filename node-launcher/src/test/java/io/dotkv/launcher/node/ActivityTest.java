@@ -45,6 +45,8 @@ class ActivityTest {
     Path folder;
 
     private final List<Runnable> ends = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init")
     private ManagedChannel channel;
 
     @AfterEach
