@@ -100,6 +100,16 @@ class HttpValuesTest {
     }
 
     @Test
+    void siblingsThatExceedWhatGrpcClientsTakeComeWhole() {
+        String first = api.call("PUT /v1/keys/large", "").header("etag");
+        for (int sibling = 0; sibling < 5; sibling++) {
+            api.call("PUT /v1/keys/large", String.valueOf(sibling).repeat(1 << 20), "If-Match", first);
+        }
+        assertThat(api.call("GET /v1/keys/large").json().getAsJsonArray("values"))
+                .hasSize(5);
+    }
+
+    @Test
     void aWriteHasConditionsATimeToLiveAndARequestId() {
         assertThat(api.call("PUT /v1/keys/k", "a", "If-Match", "*").status()).isEqualTo(412);
         assertThat(api.call("PUT /v1/keys/k?ttl=2h", "a", "If-None-Match", "*").status())

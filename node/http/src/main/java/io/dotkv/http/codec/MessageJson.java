@@ -137,14 +137,14 @@ public final class MessageJson {
     private static ByteBuf print(JsonFormat.Printer printer, String before, Message message, String after) {
         BoundedText text = new BoundedText();
         try {
-            printer.appendTo(message, text.append(before));
+            printer.appendTo(EscapedValues.shortened(message), text.append(before));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
         return text.append(after).bytes();
     }
 
-    /** Text as UTF-8, in pieces. Escapes can make it six times as large as its message. */
+    /** Text as UTF-8, in pieces. */
     private static final class BoundedText implements Appendable {
 
         private static final int PIECE_CHARS = 16 << 10;
@@ -181,7 +181,7 @@ public final class MessageJson {
                         HttpResponseStatus.CONFLICT,
                         "ANSWER_TOO_LARGE",
                         "The answer has more than " + (MAX_ANSWER_BYTES >> 20)
-                                + " MiB as JSON. Ask for less, with maxAnswerBytes or a smaller page.");
+                                + " MiB as JSON. Ask for less, or use gRPC.");
             }
         }
 

@@ -23,7 +23,9 @@ import java.util.List;
 final class KeyRoutes {
 
     private static final String PREFIX = "/v1/keys/";
-    private static final int MOST_TEXT_BYTES = 4 << 20;
+
+    /** The most that a get may ask for. All values of a key fit. */
+    private static final int ANSWER_BYTES = 64 << 20;
 
     private KeyRoutes() {}
 
@@ -53,6 +55,7 @@ final class KeyRoutes {
         return given.toBuilder()
                 .setRawKey(request.target().after(PREFIX))
                 .setForm(Form.RAW)
+                .setMaxAnswerBytes(ANSWER_BYTES)
                 .build();
     }
 
@@ -80,9 +83,7 @@ final class KeyRoutes {
     private static FullHttpResponse siblings(GetResponse got, String tag) {
         GetResponse.Builder readable = got.toBuilder();
         for (Value.Builder value : readable.getValuesBuilderList()) {
-            // Long text may grow sixfold by its escapes, and all values must fit.
-            if (value.getRawValue().size() * (long) got.getValuesCount() <= MOST_TEXT_BYTES
-                    && value.getRawValue().isValidUtf8()) {
+            if (value.getRawValue().isValidUtf8()) {
                 value.setValueBytes(value.getRawValue());
             }
         }

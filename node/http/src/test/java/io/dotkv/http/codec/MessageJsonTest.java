@@ -8,6 +8,8 @@ import io.dotkv.proto.replication.v1.GetManyRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class MessageJsonTest {
@@ -21,11 +23,15 @@ class MessageJsonTest {
     }
 
     @Test
-    void anAnswerThatItsEscapesInflateIsRefused() {
+    void aLargeAnswerHasTextOfManyEscapesAsBytesUpToALimit() {
         GetResponse.Builder answer = GetResponse.newBuilder();
-        for (int value = 0; value < 6; value++) {
-            answer.addValuesBuilder().setValue("\0".repeat(1 << 20));
-        }
+        answer.addValuesBuilder().setValue("\0".repeat(6 << 20));
+        answer.addValuesBuilder().setValue("plain");
+        assertThat(MessageJson.line("", answer.build(), "")
+                        .toString(StandardCharsets.UTF_8)
+                        .replace("A", ""))
+                .contains("\"rawValue\":\"\"", "\"value\":\"plain\"");
+        answer.addAllValues(Collections.nCopies(4, answer.getValues(0)));
         assertThatThrownBy(() -> MessageJson.response(HttpResponseStatus.OK, answer.build()))
                 .hasMessageContaining("32 MiB");
     }

@@ -47,6 +47,7 @@ final class Http2Streams extends Http2FrameListenerDecorator {
     private static final int STREAMS_OF_STRANGER = 256;
 
     private static final long UNREAD_SECONDS = 60;
+    private static final long LINGER_SECONDS = 2;
 
     private final OpenConnection connection;
     private final Consumer<HttpExchange> routes;
@@ -197,7 +198,16 @@ final class Http2Streams extends Http2FrameListenerDecorator {
                     context.executor().execute(() -> closeAfter(stream, last));
                 });
             } else if (stream.state().remoteSideOpen()) {
-                reset(Http2Error.NO_ERROR);
+                // Some clients drop an answer that a reset follows at once.
+                var _ = context.executor()
+                        .schedule(
+                                () -> {
+                                    if (stream.state().remoteSideOpen()) {
+                                        reset(Http2Error.NO_ERROR);
+                                    }
+                                },
+                                LINGER_SECONDS,
+                                TimeUnit.SECONDS);
             }
         }
 
