@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Ddotkv.large.nodes=1000} makes the figures of {@code docs/performance.md}.
  */
 @Tag("simulation")
+@Tag("soak")
 class LargeClusterTest {
     private static final int IDLE_SECONDS = 10;
 

@@ -87,6 +87,7 @@ final class StrictAndFeedCommandsTest {
     }
 
     @Test
+    @Tag("soak")
     void sequencesAreUniqueAndIncreaseThroughKills() throws Exception {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             var clients = Stream.of(0, 100, 1000, 1000)

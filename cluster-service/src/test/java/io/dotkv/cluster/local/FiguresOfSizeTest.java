@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The figures of {@code docs/performance.md} about how things grow with the number of nodes. The build goes up to 100
+ * The figures of {@code docs/performance.md} about how things grow with the number of nodes. It goes up to 100
  * of them, {@code -Ddotkv.figures=full} up to 1,000.
  */
 @Tag("simulation")
+@Tag("soak")
 class FiguresOfSizeTest {
     @Test
     void aChangeIsKnownToAllInATimeThatGrowsWithTheLogarithmOfTheirNumber() {

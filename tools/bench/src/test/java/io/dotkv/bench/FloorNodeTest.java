@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
+@Tag("soak")
 class FloorNodeTest {
     @ParameterizedTest
     @CsvSource({
