@@ -94,6 +94,24 @@ test("a planned node joins and fills, and its leave asks first and can be taken 
   await close();
 });
 
+test("the replacement of a dead node shows the command for the new one, and removes the old one", async () => {
+  const { page, close } = await open(browser, node);
+  await press(page, "Kill n4");
+  await see(page, "n4 is down");
+  await go(page, "Cluster");
+  await fill(page, "MB per second", "50");
+  await press(page, "Set limit");
+  await see(page, /50(\.0)? MB\/s/);
+  await press(page, "Resume moves");
+  await page.getByLabel("Change", { exact: true }).selectOption("Replace a dead node");
+  await press(page, "Plan");
+  await see(page, "--name n5");
+  await press(page, "Remove n4");
+  await answer(page, "Remove");
+  await page.getByRole("img", { name: "n1 has 256 of 256 partitions" }).waitFor();
+  await close();
+});
+
 test("the console says that it has lost a paused node, and links to another that resumes it", async () => {
   const { page, close } = await open(browser, node);
   await press(page, "Pause n1");
