@@ -101,6 +101,7 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
 	.ci/with-demo .ci/autoscale-check
+	PAGES=docs/operate/backup.md .ci/readme-check
 	.ci/security-check
 	.ci/openapi-check
 	.ci/python-check --long
