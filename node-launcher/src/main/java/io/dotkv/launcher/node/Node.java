@@ -4,9 +4,6 @@ import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.process.ParentWatch;
 import io.dotkv.cli.api.process.Signal;
 import io.dotkv.cli.api.process.Signals;
-import io.dotkv.console.ConsolePages;
-import io.dotkv.http.HttpApi;
-import io.dotkv.http.SiteCheck;
 import io.dotkv.launcher.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
@@ -23,9 +20,6 @@ import io.dotkv.telemetry.metrics.NodeMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -107,7 +101,7 @@ final class Node {
                     security,
                     layers.services(),
                     layers.observers());
-            serveHttp();
+            HttpServices.addTo(server, settings);
             this.redis = settings.redis().map(_ -> new RedisServices(settings, ports, layers, server));
             redis.ifPresent(port -> port.observeBy(metrics));
         } catch (IOException | RuntimeException e) {
@@ -118,15 +112,6 @@ final class Node {
             ports.close();
             throw e;
         }
-    }
-
-    private void serveHttp() {
-        List<String> names = new ArrayList<>(settings.httpHosts());
-        names.addAll(List.of(settings.listen().host(), settings.advertise().host()));
-        String version = Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown");
-        server.serve(new HttpApi(
-                server.methods(), new SiteCheck(names), settings.requests().maxValueBytes(), version));
-        server.serve(new ConsolePages());
     }
 
     /** Runs a node until the process is told to end; the exit code. */
