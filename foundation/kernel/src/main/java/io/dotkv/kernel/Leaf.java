@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param path the place inside the key; empty for a register
  * @param time when the coordinating replica took the write
  * @param payload the value
- * @param expiresMillis from this wall time on nobody reads it, in milliseconds since 1970; 0 if it does not expire
+ * @param expiresMillis from this wall time on nobody reads it, in milliseconds since 1970; 0 if it does not expire.
+ *     A time after {@link #LAST_MILLIS} is taken for that one
  * @param renewal what set the expiry; null if the write itself did
  */
 public record Leaf(
@@ -23,6 +24,9 @@ public record Leaf(
         Bytes payload,
         long expiresMillis,
         @Nullable Renewal renewal) {
+    /** The latest expiry, in the year 10889. Like every wall time, it has 48 bits. */
+    public static final long LAST_MILLIS = (1L << 48) - 1;
+
     /** About how much a leaf, a row or a delta takes in memory beside keys, paths and payloads. */
     static final int OVERHEAD_BYTES = 64;
 
@@ -34,6 +38,16 @@ public record Leaf(
     private static final Comparator<Leaf> LAST_RENEWED = Comparator.comparing(
                     Leaf::renewal, Comparator.nullsFirst(Comparator.<Renewal>naturalOrder()))
             .thenComparingLong(leaf -> leaf.expiresMillis == 0 ? Long.MAX_VALUE : leaf.expiresMillis);
+
+    /** The bound stands here, so that it is the same for a leaf that is written, stored, sent or restored. */
+    public Leaf {
+        expiresMillis = boundedExpiry(expiresMillis);
+    }
+
+    /** The expiry that a leaf gets for a time, which is read as unsigned. */
+    public static long boundedExpiry(long millis) {
+        return Long.compareUnsigned(millis, LAST_MILLIS) > 0 ? LAST_MILLIS : millis;
+    }
 
     /** A leaf as it is written. */
     public Leaf(Dot dot, Bytes path, HybridTime time, Bytes payload, long expiresMillis) {

@@ -31,6 +31,9 @@ import java.util.List;
  * with a sentence. Payloads are not copied on the way out, and on the way in only when they are part of a larger array.
  */
 public final class AlgebraCodec {
+    /** The end of the year 9999. Protobuf's libraries refuse to print a later timestamp. */
+    private static final long LAST_TIMESTAMP_MILLIS = 253_402_300_799_999L;
+
     private AlgebraCodec() {}
 
     public static ByteString encode(Bytes bytes) {
@@ -240,7 +243,7 @@ public final class AlgebraCodec {
                     decode(leaf.getPath()),
                     new HybridTime(leaf.getTime()),
                     decode(leaf.getPayload()),
-                    millis(leaf.getExpiresMillis()),
+                    leaf.getExpiresMillis(),
                     leaf.hasRenewedBy()
                             ? new Renewal(decode(leaf.getRenewedBy()), new HybridTime(leaf.getRenewedTime()))
                             : null));
@@ -248,7 +251,9 @@ public final class AlgebraCodec {
         return leaves;
     }
 
-    public static Timestamp timestamp(long millis) {
+    /** A later time than a timestamp can hold becomes the last one. */
+    public static Timestamp timestamp(long wallMillis) {
+        long millis = Math.min(wallMillis, LAST_TIMESTAMP_MILLIS);
         return Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(millis, 1000))
                 .setNanos(Math.floorMod(millis, 1000) * 1_000_000)

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.BackupOperation.Snapshot;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
@@ -133,6 +134,10 @@ public final class SnapshotReader {
         last = message;
         if (!(message instanceof PullMessage.Rows rows)) {
             return CompletableFuture.completedFuture(true);
+        }
+        if (!rows.unreadable().isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new MalformedException(rows.unreadable().getFirst()));
         }
         if (rows.deltas().stream().anyMatch(delta -> ElementRows.ownerOf(delta.key()) != null)) {
             hasLargeCollections = true;

@@ -98,6 +98,9 @@ public final class Pull {
                     + unavailable.refusal().detail();
             return CompletableFuture.completedFuture(null);
         }
+        if (message instanceof PullMessage.Rows rows && !rows.unreadable().isEmpty()) {
+            trouble = "partition " + rows.partition() + ": " + rows.unreadable().getFirst();
+        }
         return own.call(new Requests.Absorb(message))
                 .thenAccept(this::absorbed)
                 .thenCompose(taken -> copied.contains(message.partition())

@@ -32,6 +32,7 @@ public sealed interface PullMessage {
      * @param base what each of the contexts contains, so that it need not travel with each; may be empty
      * @param names by which the missing events were asked for. Those of events that have left the log
      *     come behind all rows, with the keys of the writes
+     * @param unreadable a sentence for each row that was sent and could not be decoded. Such a message has no range
      */
     record Rows(
             PartitionId partition,
@@ -39,11 +40,24 @@ public sealed interface PullMessage {
             List<Delta> deltas,
             Optional<KeyRange> whole,
             DotSet base,
-            List<IdentifiedWrite> names)
+            List<IdentifiedWrite> names,
+            List<String> unreadable)
             implements PullMessage {
         public Rows {
             deltas = List.copyOf(deltas);
             names = List.copyOf(names);
+            unreadable = List.copyOf(unreadable);
+        }
+
+        /** Rows as their sender makes them. */
+        public Rows(
+                PartitionId partition,
+                long answer,
+                List<Delta> deltas,
+                Optional<KeyRange> whole,
+                DotSet base,
+                List<IdentifiedWrite> names) {
+            this(partition, answer, deltas, whole, base, names, List.of());
         }
     }
 

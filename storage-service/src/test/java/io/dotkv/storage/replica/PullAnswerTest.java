@@ -21,6 +21,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -190,6 +191,39 @@ class PullAnswerTest {
                 .filter(PullMessage.Rows.class::isInstance)
                 .flatMap(message -> ((PullMessage.Rows) message).deltas().stream())
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1000})
+    void aRowThatCannotBeDecodedIsReportedAndStopsNoOtherRow(int retention) throws MalformedException {
+        Peer source = new Peer(3, 2, retention);
+        source.put("b", "old");
+        ben.pull(source);
+        List.of("a", "b", "c").forEach(key -> source.put(key, "new"));
+        List<String> reported = new ArrayList<>();
+
+        for (PullMessage message : source.answer(ben.asking())) {
+            var sent = PullCodec.encode(message).toBuilder();
+            if (sent.hasRows()) {
+                sent.getRowsBuilder().getDeltasBuilderList().stream()
+                        .filter(delta -> delta.getKey().toStringUtf8().equals("b"))
+                        .forEach(delta -> delta.getLeavesBuilder(0).clearDot());
+            }
+            PullMessage received = PullCodec.decode(sent.build());
+            if (received instanceof PullMessage.Rows rows) {
+                reported.addAll(rows.unreadable());
+            }
+            ben.absorb(received);
+        }
+
+        assertThat(reported).singleElement().asString().contains("the key \"b\"");
+        assertThat(ben.values("a")).containsExactly("new");
+        assertThat(ben.values("c")).containsExactly("new");
+        assertThat(ben.values("b")).containsExactly("old");
+        assertThat(ben.clock()).isNotEqualTo(source.clock());
+        ben.pull(source);
+        assertThat(ben.values("b")).containsExactly("new");
+        assertThat(ben.clock()).isEqualTo(source.clock());
     }
 
     @ParameterizedTest

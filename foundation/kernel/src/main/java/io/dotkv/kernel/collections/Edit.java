@@ -1,6 +1,7 @@
 package io.dotkv.kernel.collections;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
 import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -79,7 +80,7 @@ public final class Edit {
 
     /** Sets when the key expires: at a time to come, or never for 0. */
     public void expireAt(long millis) {
-        expiry = OptionalLong.of(millis);
+        expiry = OptionalLong.of(Leaf.boundedExpiry(millis));
     }
 
     private void change(Kind of, Bytes name, Change change) {

@@ -1,5 +1,7 @@
 package io.dotkv.storage.grpc.codec;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -34,6 +36,7 @@ import java.util.Set;
 /** Converts clocks and pulls to messages and back. Invalid messages are refused with an explanation. */
 public final class PullCodec {
     private static final int MAX_REPLICA_ID = 64;
+    private static final int SHOWN_KEY_BYTES = 100;
 
     private PullCodec() {}
 
@@ -244,21 +247,40 @@ public final class PullCodec {
     private static PullMessage.Rows decode(PulledRows rows) throws MalformedException {
         List<Delta> deltas = new ArrayList<>(rows.getDeltasCount());
         DotSet base = rows.hasBase() ? AlgebraCodec.decode(rows.getBase()) : DotSet.EMPTY;
+        List<String> unreadable = new ArrayList<>(0);
         for (var message : rows.getDeltasList()) {
-            Delta delta = rows.hasBase() ? AlgebraCodec.decode(message, base) : AlgebraCodec.decode(message);
+            Delta delta;
+            try {
+                delta = rows.hasBase() ? AlgebraCodec.decode(message, base) : AlgebraCodec.decode(message);
+            } catch (MalformedException e) {
+                unreadable.add("the row of the key " + shown(message.getKey()) + " is not taken: " + e.getMessage());
+                continue;
+            }
             if (!deltas.isEmpty() && deltas.getLast().key().compareTo(delta.key()) >= 0) {
                 throw new MalformedException("the keys of pulled rows do not ascend");
             }
             deltas.add(delta);
         }
+        // With its range, a row that is left out would count as deleted, and its events as seen.
         Optional<PullMessage.KeyRange> whole =
-                rows.hasWhole() ? Optional.of(decode(rows.getWhole())) : Optional.empty();
+                rows.hasWhole() && unreadable.isEmpty() ? Optional.of(decode(rows.getWhole())) : Optional.empty();
         if (whole.isPresent() && !deltas.isEmpty()) {
             checkWithin(whole.get(), deltas.getFirst().key(), deltas.getLast().key());
         }
         List<IdentifiedWrite> names = AlgebraCodec.decodeAll(rows.getNamesList(), PullCodec::decode);
         return new PullMessage.Rows(
-                StorageRequestCodec.partition(rows.getPartition()), rows.getAnswer(), deltas, whole, base, names);
+                StorageRequestCodec.partition(rows.getPartition()),
+                rows.getAnswer(),
+                deltas,
+                whole,
+                base,
+                names,
+                unreadable);
+    }
+
+    /** The beginning of a key, escaped for one line of a log. */
+    private static String shown(ByteString key) {
+        return '"' + TextFormat.escapeBytes(key.substring(0, Math.min(key.size(), SHOWN_KEY_BYTES))) + '"';
     }
 
     private static PullMessage.KeyRange decode(io.dotkv.proto.storage.v1.KeyRange range) throws MalformedException {

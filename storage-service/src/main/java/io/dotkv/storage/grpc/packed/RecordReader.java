@@ -17,7 +17,6 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.Optional;
 
@@ -97,7 +96,7 @@ final class RecordReader {
             case HELD -> heldPayload(held, dot);
             default -> throw new MalformedException("a leaf has the unknown flags " + flags);
         };
-        long expiresMillis = (flags & EXPIRES) == 0 ? 0 : AlgebraCodec.millis(body.readVarint());
+        long expiresMillis = (flags & EXPIRES) == 0 ? 0 : body.readVarint();
         Renewal renewal =
                 (flags & RENEWED) == 0 ? null : new Renewal(Encoding.readDot(body), new HybridTime(body.readLong()));
         return new Leaf(dot, path, time, payload, expiresMillis, renewal);

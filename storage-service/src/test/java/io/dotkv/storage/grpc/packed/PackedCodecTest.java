@@ -185,7 +185,6 @@ class PackedCodecTest {
             02 07 01 00 016b 01 00 010100 00 0000000000000000 00 00 00 00     | counter
             02 07 01 00 016b 01 03 010101 00 0000000000000000 00 00 00 00     | unknown flags
             02 07 01 00 016b 01 02 010101 00 0000000000000000 00 00 00        | does not hold it
-            02 07 01 00 016b 01 04 010101 00 0000000000000000 00 80808080808040 | a time is too large
             02 07 01 00 016b 00 00 00 01 016b 00 00 00 01 016b 00 00 00 00    | no record of its own
             """)
     void anInvalidCallIsRefusedWithAnExplanation(String body, String why) {
