@@ -229,6 +229,13 @@ install: jdk ## put the Java client and the test kit, with sources and Javadoc, 
 	$(MVN) $(QUIET) $(PARALLEL) -Partifacts -pl :client,:testkit -am -Dmaven.test.skip \
 	  $(if $(REPOSITORY),deploy -Dmaven.install.skip -DaltDeploymentRepository="folder::file:$$(mkdir -p "$(REPOSITORY)" && cd "$(REPOSITORY)" && pwd)",install)
 
+.PHONY: docs
+docs: ## build the manual as a site with search, into target/docs/site; fails on a broken link
+	@[ -x target/docs/venv/bin/pip ] || python3 -m venv target/docs/venv
+	@target/docs/venv/bin/pip install --quiet --disable-pip-version-check --no-compile zensical==0.1.1
+	@target/docs/venv/bin/python .ci/make-site.py
+	@echo "built: target/docs/site/index.html"
+
 .PHONY: clean
 clean: ## delete everything that was built
 	rm -rf target system-tests/target tools/peers/target $(MODULES:%=%/target)

@@ -1,0 +1,106 @@
+"""Builds the manual as a site in target/docs/site, and fails on a broken link. `make docs` runs it.
+
+The pages link to files all over the repository, so the site keeps the repository's layout: it has every Markdown file,
+and whatever these link to. Its navigation is the table of pages in the README.
+"""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+WORK = ROOT / "target/docs"
+SOURCE = WORK / "source"
+# A relative link, as its target and its anchor.
+LINK = re.compile(r"\]\(([^):#\s]+)(#[^)\s]*)?\)")
+
+Section = dict[str, list[dict[str, str]]]
+
+
+def files(pattern: str) -> list[Path]:
+    """The files of the checkout that git does not ignore, relative to the root."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", pattern]
+    names = subprocess.check_output(command, cwd=ROOT, text=True).split("\0")
+    return [Path(name) for name in names if (ROOT / name).is_file()]
+
+
+def staged(path: Path) -> Path:
+    (SOURCE / path).parent.mkdir(parents=True, exist_ok=True)
+    return SOURCE / path
+
+
+def stage_file(path: Path) -> None:
+    if path.suffix != ".md":
+        shutil.copyfile(ROOT / path, staged(path))
+
+
+def stage_folder(folder: Path) -> None:
+    """A site cannot show a folder, so one without a README gets a page that lists its files."""
+    if (ROOT / folder / "README.md").exists():
+        return
+    lines = [f"# {folder}", ""]
+    for path in files(str(folder)):
+        stage_file(path)
+        lines.append(f"- [{path.relative_to(folder)}]({path.relative_to(folder)})")
+    staged(folder / "README.md").write_text("\n".join(lines) + "\n", "utf-8")
+
+
+def stage_page(page: Path) -> list[str]:
+    """Copies a page with what it links to, and returns the links whose target is missing."""
+    missing: list[str] = []
+
+    def follow(link: re.Match[str]) -> str:
+        target = (ROOT / page.parent / link[1]).resolve()
+        if not target.exists() or not target.is_relative_to(ROOT):
+            missing.append(f"{page}: {link[1]} does not exist")
+        elif target.is_dir():
+            stage_folder(target.relative_to(ROOT))
+            return f"]({link[1].rstrip('/')}/README.md)"
+        else:
+            stage_file(target.relative_to(ROOT))
+        return link[0]
+
+    # Every second part is a block of code.
+    parts = re.split(r"(?s)(```.*?```)", (ROOT / page).read_text("utf-8"))
+    parts[::2] = [LINK.sub(follow, prose) for prose in parts[::2]]
+    staged(page).write_text("".join(parts), "utf-8")
+    return missing
+
+
+def navigation() -> list[Section]:
+    table = (ROOT / "README.md").read_text("utf-8").partition("\n## Documentation\n")[2]
+    pages = [{"DotKV": "README.md"}, {"Changelog": "CHANGELOG.md"}, {"Contributing": "CONTRIBUTING.md"}]
+    sections = [{"Home": pages}]
+    for cell in re.findall(r"(?m)^\| (.*?) \|", table):
+        if cell.startswith("**"):
+            pages = []
+            sections.append({cell.strip("*"): pages})
+        pages.extend({title: path} for title, path in re.findall(r"\[(.*?)\]\((.*?)\)", cell))
+    return sections
+
+
+def main() -> int:
+    for folder in (SOURCE, WORK / "site", WORK / ".cache"):
+        shutil.rmtree(folder, ignore_errors=True)
+    missing = [link for page in files("*.md") for link in stage_page(page)]
+    if missing:
+        print(*missing, sep="\n", file=sys.stderr)
+        return 1
+    settings = {
+        "site_name": "DotKV",
+        "docs_dir": SOURCE.name,
+        "site_dir": "site",
+        "use_directory_urls": False,
+        "nav": navigation(),
+        "theme": {"font": False, "features": ["navigation.sections", "navigation.footer", "content.code.copy"]},
+    }
+    # JSON is YAML.
+    (WORK / "mkdocs.yml").write_text(json.dumps(settings, indent=2), "utf-8")
+    return subprocess.call([sys.executable, "-m", "zensical", "build", "--strict"], cwd=WORK)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
