@@ -11,24 +11,41 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Memory that Linux may back by a transparent huge page, which spares random accesses most misses of the TLB. An arena
- * cannot provide it: it touches its memory before {@code madvise(2)} can be called. Any thread.
+ * Memory that Linux may back by transparent huge pages, which spare random accesses most misses of the TLB. An arena
+ * cannot provide it: it touches its memory before {@code madvise(2)} can be called.
+ *
+ * <p>Blocks are slices of large reservations of addresses, which take memory only where they are touched. The C library
+ * would give each aligned block two mappings, of which a process has about 65,000, and touch a second huge page for
+ * its header. A reservation is as large as all before it, within bounds, so a small map also fits a system that counts
+ * reserved memory as used. One thread at a time.
  */
 @SuppressWarnings("restricted")
 final class HugePages {
     static final long BYTES = 2 << 20;
     static final boolean ARE_SUPPORTED = System.getProperty("os.name", "").equals("Linux");
 
+    private static final long LEAST_RESERVATION_BYTES = 64 << 20;
+    private static final long MOST_RESERVATION_BYTES = 1 << 30;
+    private static final int PROT_READ_WRITE = 0x3;
+    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+    private static final long MAP_FAILED = -1;
     private static final int MADV_HUGEPAGE = 14;
 
-    private HugePages() {}
+    private final Arena arena;
+    private MemorySegment unused = MemorySegment.NULL;
+    private long reservedBytes;
+
+    /** @param arena whose close gives all blocks back */
+    HugePages(Arena arena) {
+        this.arena = arena;
+    }
 
     /** Linked at the first use. */
     private static final class Calls {
-        static final MethodHandle ALLOCATE =
-                link("aligned_alloc", FunctionDescriptor.of(ADDRESS, JAVA_LONG, JAVA_LONG));
+        static final MethodHandle MAP = link(
+                "mmap", FunctionDescriptor.of(ADDRESS, ADDRESS, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
         static final MethodHandle ADVISE = link("madvise", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG, JAVA_INT));
-        static final MethodHandle FREE = link("free", FunctionDescriptor.ofVoid(ADDRESS));
+        static final MethodHandle UNMAP = link("munmap", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG));
 
         private Calls() {}
 
@@ -38,32 +55,46 @@ final class HugePages {
         }
     }
 
-    /** So many {@link #BYTES} of any content, until the arena is closed. Ordinary pages where the system declines. */
-    static MemorySegment allocate(Arena arena) {
-        MemorySegment memory = allocateAndAdvise();
-        if (memory.address() == 0) {
-            throw new OutOfMemoryError("cannot allocate " + BYTES + " bytes off the heap");
+    /** So many {@link #BYTES}, aligned to that size. Ordinary pages where the system declines. */
+    MemorySegment allocate() {
+        if (unused.byteSize() == 0) {
+            unused = reserve(Math.clamp(reservedBytes, LEAST_RESERVATION_BYTES, MOST_RESERVATION_BYTES));
+            reservedBytes += unused.byteSize();
         }
-        return memory.reinterpret(BYTES, arena, HugePages::free);
+        MemorySegment block = unused.asSlice(0, BYTES);
+        unused = unused.asSlice(BYTES);
+        return block;
     }
 
-    private static MemorySegment allocateAndAdvise() {
+    /** What the alignment leaves over at the ends is never touched. */
+    private MemorySegment reserve(long bytes) {
+        long mappedBytes = bytes + BYTES;
+        MemorySegment mapping = mapAndAdvise(mappedBytes);
+        if (mapping.address() == MAP_FAILED) {
+            throw new OutOfMemoryError("cannot reserve " + bytes + " bytes off the heap");
+        }
+        return mapping.reinterpret(mappedBytes, arena, start -> unmap(start, mappedBytes))
+                .asSlice(-mapping.address() & (BYTES - 1), bytes);
+    }
+
+    private static MemorySegment mapAndAdvise(long bytes) {
         try {
-            MemorySegment memory = (MemorySegment) Calls.ALLOCATE.invokeExact(BYTES, BYTES);
-            if (memory.address() != 0) {
-                Calls.ADVISE.invokeExact(memory, BYTES, MADV_HUGEPAGE);
+            MemorySegment mapping = (MemorySegment)
+                    Calls.MAP.invokeExact(MemorySegment.NULL, bytes, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0L);
+            if (mapping.address() != MAP_FAILED) {
+                Calls.ADVISE.invokeExact(mapping, bytes, MADV_HUGEPAGE);
             }
-            return memory;
+            return mapping;
         } catch (Throwable e) {
-            throw new IllegalStateException("cannot call aligned_alloc and madvise", e);
+            throw new IllegalStateException("cannot call mmap and madvise", e);
         }
     }
 
-    private static void free(MemorySegment memory) {
+    private static void unmap(MemorySegment start, long bytes) {
         try {
-            Calls.FREE.invokeExact(memory);
+            Calls.UNMAP.invokeExact(start, bytes);
         } catch (Throwable e) {
-            throw new IllegalStateException("cannot call free", e);
+            throw new IllegalStateException("cannot call munmap", e);
         }
     }
 }

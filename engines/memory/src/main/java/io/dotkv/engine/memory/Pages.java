@@ -24,6 +24,7 @@ final class Pages {
     private static final VarHandle LONGS = ValueLayout.JAVA_LONG.varHandle();
 
     private final Arena arena = Arena.ofShared();
+    private final HugePages hugePages = new HugePages(arena);
     private volatile MemorySegment[] segments = new MemorySegment[8];
     private int taken;
     private int[] free = new int[8];
@@ -62,7 +63,7 @@ final class Pages {
     private void take(int count) {
         long bytes = (long) count * BYTES;
         MemorySegment block = HugePages.ARE_SUPPORTED && bytes == HugePages.BYTES
-                ? HugePages.allocate(arena)
+                ? hugePages.allocate()
                 : arena.allocate(bytes, Long.BYTES);
         MemorySegment[] all = segments;
         if (taken + count >= all.length) {
