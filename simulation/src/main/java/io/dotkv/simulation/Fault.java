@@ -36,6 +36,8 @@ enum Fault {
     SWAPPED_ADDRESSES,
     /** A node is killed and comes back elsewhere, and a node of another cluster gets its address. */
     STRANGER,
+    /** The journal of a real engine loses its end, which was synced. */
+    LOST_JOURNAL_TAIL,
     /** A member is told to leave for good. */
     LEAVE,
     /** A member is stopped, and removed by another. */
@@ -43,7 +45,7 @@ enum Fault {
 
     /** Whether what a disk was told to keep may be gone afterwards. */
     boolean losesData() {
-        return this == POWER_LOSS || this == LOST_DISK || this == OLD_DISK;
+        return this == POWER_LOSS || this == LOST_DISK || this == OLD_DISK || this == LOST_JOURNAL_TAIL;
     }
 
     /** Whether an address goes to another node. */

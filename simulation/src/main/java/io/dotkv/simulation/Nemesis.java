@@ -87,6 +87,12 @@ final class Nemesis {
             case POWER_LOSS -> damage(node, SimulatedDisk::losePower);
             case LOST_DISK -> damage(node, SimulatedDisk::lose);
             case OLD_DISK -> putBackOldDisk(node);
+            case LOST_JOURNAL_TAIL -> {
+                // One that is down may just have lost power, and with it the knowledge of how long its journal is.
+                if (node.isUp()) {
+                    damage(node, SimulatedDisk::loseJournalTail);
+                }
+            }
             case SWAPPED_ADDRESSES -> swapAddresses(node, world.anyNode(random));
             case STRANGER -> letStrangerIn(node);
             case LEAVE -> takeOut(node, operator()::retire);

@@ -7,6 +7,7 @@ import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
 import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.feed.Retention;
 import io.dotkv.storage.local.StorageSettings;
@@ -142,11 +143,13 @@ public record RunProfile(
                 continue;
             }
             // From the digits that were drawn for the others: a seed keeps its meaning.
-            RandomSource source = fault.handsOverAnAddress() ? new SeededRandom(digits) : random;
+            boolean needsFiles = fault == Fault.LOST_JOURNAL_TAIL;
+            RandomSource source = fault.handsOverAnAddress() || needsFiles ? new SeededRandom(digits) : random;
             boolean comes = source.nextInt(5) < (fault.handsOverAnAddress() ? 1 : 2);
             long eachNanos = between(source, 800, 15_000) * MILLI;
             digits = 31 * digits + eachNanos;
-            if (comes && (options.dataLoss() || !fault.losesData())) {
+            boolean isPossible = !needsFiles || options.engine() != SimulatedEngine.MODEL;
+            if (comes && isPossible && (options.dataLoss() || !fault.losesData())) {
                 faults.put(fault, eachNanos);
             }
         }

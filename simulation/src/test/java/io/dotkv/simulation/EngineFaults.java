@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** What can be planted in an engine. */
 final class EngineFaults {
     private static final byte KIND_OF_NAMES = 10;
+    private static final int MOST_LANES = 3;
 
     private EngineFaults() {}
 
@@ -125,6 +126,27 @@ final class EngineFaults {
                 return key[2] != KIND_OF_NAMES || filter.contains(Bytes.wrap(key));
             }
         });
+    }
+
+    /** Nothing but its segments says how far a journal was synced. */
+    static FaultHooks forgetsHowLongItsJournalsWere() {
+        return new FaultHooks() {
+            @Override
+            public void beforeStart(NodeId node, Disk files) {
+                try {
+                    for (int number = 0; number < MOST_LANES; number++) {
+                        Disk lane = files.folder("journal").folder(Integer.toString(number));
+                        for (String name : lane.list()) {
+                            if (!name.endsWith(".journal")) {
+                                lane.delete(name);
+                            }
+                        }
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
     }
 
     /** A frame with this text that one start has replayed passes for the newest of the first lane at the next. */

@@ -9,10 +9,12 @@ import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.invariant.data.QuorumReadsSeeAcknowledgedWrites;
+import io.dotkv.simulation.invariant.data.QuorumsIntersect;
 import io.dotkv.simulation.invariant.data.WritesCountOnce;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,35 @@ class PlantedEngineFaultsTest {
     @Test
     void withoutThemAllHolds() {
         run(FaultHooks.NONE);
+    }
+
+    @Test
+    void aLostTailThatPassesForATornEndIsFound() {
+        assertThatThrownBy(() -> loseTails(EngineFaults.forgetsHowLongItsJournalsWere()))
+                .hasMessageContaining(QuorumsIntersect.class.getSimpleName());
+    }
+
+    @Test
+    void aReplicaThatHasLostTheTailOfItsJournalDoesNotVote() {
+        loseTails(FaultHooks.NONE);
+    }
+
+    /** Of the two replicas that have the writes, one loses them and the other is away. */
+    private static void loseTails(FaultHooks fault) {
+        try (SimulatedCluster c = SimulatedCluster.of(
+                Setup.of(3).withDataLoss().with(SimulatedEngine.JOURNAL).with(fault))) {
+            c.node("n2").kill();
+            IntStream.range(0, 8).forEach(number -> c.node("n1").put("k" + number, "v"));
+            c.node("n3").kill();
+            c.node("n1").kill();
+            IntStream.range(0, 8).forEach(_ -> c.node("n1").machine().disk().loseJournalTail());
+            c.node("n1").start();
+            c.node("n2").start();
+            c.pass(10 * SimulatedCluster.SECOND);
+            c.node("n3").start();
+            c.settle();
+            IntStream.range(0, 8).forEach(number -> c.assertEverywhere("k" + number, "v"));
+        }
     }
 
     /** The invariants judge it. */

@@ -13,6 +13,9 @@ public interface EngineData extends WriteFaults {
     /** The process has ended, and what it had not synced may be gone. */
     void losePower();
 
+    /** The process has ended, and the end of a journal is gone, synced or not. Nothing, if there is no journal. */
+    default void loseJournalTail() {}
+
     /** All that was written until now. Whether it is synced is left open. */
     EngineData copy();
 
@@ -22,7 +25,7 @@ public interface EngineData extends WriteFaults {
     /** What says how old the data is, while no process uses it. */
     Optional<StorageRecord> record();
 
-    /** Whether a test has damaged it. */
+    /** Whether a test or a fault has damaged it. */
     default boolean wasDamaged() {
         return false;
     }

@@ -145,6 +145,11 @@ public final class FileData implements EngineData {
     }
 
     @Override
+    public void loseJournalTail() {
+        JournalTails.lose(toDamage(), random.nextInt(setup.shards), random);
+    }
+
+    @Override
     public FileData copy() {
         FileData copy = new FileData(setup, random, files.copy());
         copy.isDamaged = isDamaged;

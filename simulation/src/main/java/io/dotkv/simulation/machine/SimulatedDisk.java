@@ -88,6 +88,12 @@ public final class SimulatedDisk implements Pace {
         machineBoot++;
     }
 
+    /** The machine starts again, and a journal has lost its end. */
+    public void loseJournalTail() {
+        engine.loseJournalTail();
+        machineBoot++;
+    }
+
     /** Everything on it is gone. */
     public void lose() {
         replaceEngine(engine.empty());

@@ -46,7 +46,7 @@ class StackCostTest {
     };
 
     @Test
-    void aBatchOfPutsIsAboutOneOperationOfTheDiskAndReadsNothingBehind() {
+    void aBatchOfPutsIsAboutTwoOperationsOfTheDiskAndReadsNothingBehind() {
         JournalPorts ports = new JournalPorts(disk, time, time, new SeededRandom(1));
         try (Engine engine = EngineStack.open(counting, ports, 1, 8 << 20, EventSettings.of(1 << 20))) {
             put(engine);
@@ -58,7 +58,8 @@ class StackCostTest {
 
             double perBatch = (double) (disk.operations() - operations) / BATCHES;
             System.out.println("operations of the disk for a batch: " + perBatch + ", checkpoints: " + writesBehind);
-            assertThat(perBatch).isBetween(1.0, 1.2);
+            // The frame, and its position, which stays in the cache of the system.
+            assertThat(perBatch).isBetween(2.0, 2.2);
             assertThat(readsBehind).isZero();
             assertThat(writesBehind).isBetween(1L, 8L);
         }

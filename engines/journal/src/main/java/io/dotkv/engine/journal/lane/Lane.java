@@ -21,6 +21,7 @@ final class Lane {
     private static final int JOURNAL_BYTES_PER_TABLE_BYTE = 2;
 
     private static final long REST_NANOS = 2_000_000_000L;
+    private static final long LAST_APPEND_NANOS = 1_000_000_000L;
     private static final int MANY_DELETIONS = 200;
     private static final long MANY_FREED_BYTES = 256 << 10;
 
@@ -37,6 +38,7 @@ final class Lane {
     private volatile @Nullable Sealed sealed;
 
     private volatile long checkpointedPosition;
+    private volatile boolean isLastAppendDue;
     private long sealedPosition;
     private long position;
     private boolean isDurable;
@@ -97,12 +99,25 @@ final class Lane {
                 sealForLater();
             }
             position = journal.append(encoded.content(), sync);
+            if (sync && isDurable && !isLastAppendDue) {
+                isLastAppendDue = true;
+                checkpoints.later(this::syncLastAppend, LAST_APPEND_NANOS);
+            }
             tables().open().add(encoded);
             if (sealed == null && isFull()) {
                 sealForLater();
             }
             watchDeletions();
         } catch (RuntimeException | Error e) {
+            throw checkpoints.failed(e);
+        }
+    }
+
+    private void syncLastAppend() {
+        isLastAppendDue = false;
+        try {
+            journal.syncLastAppend();
+        } catch (RuntimeException e) {
             throw checkpoints.failed(e);
         }
     }

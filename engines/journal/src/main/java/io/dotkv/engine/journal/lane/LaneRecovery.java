@@ -4,6 +4,7 @@ import io.dotkv.engine.journal.disk.Disk;
 import io.dotkv.engine.journal.table.EncodedBatch;
 import io.dotkv.engine.journal.wal.FileJournal;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
@@ -84,6 +85,10 @@ final class LaneRecovery {
         }
         if (count == wanted && damaged.isEmpty()) {
             return true;
+        }
+        if (!damaged.isEmpty()) {
+            // The frames behind the damage may be all that is left of some writes.
+            LOG.warn("A damaged journal is replaced; {}.", behind.keepCopy(CopyReason.DAMAGED));
         }
         if (count > 0) {
             end(damaged);

@@ -25,6 +25,9 @@ final class DiscardingJournal implements Journal {
     public void sync() {}
 
     @Override
+    public void syncLastAppend() {}
+
+    @Override
     public void release(long position) {}
 
     @Override

@@ -38,8 +38,6 @@ final class DurableMark {
         }
         if (position == 0) {
             disk.open(nameOf(durable)).close();
-        } else if (durable == 0) {
-            disk.delete(nameOf(position));
         } else {
             disk.rename(nameOf(position), nameOf(durable));
         }

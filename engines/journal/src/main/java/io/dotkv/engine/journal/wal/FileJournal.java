@@ -1,7 +1,6 @@
 package io.dotkv.engine.journal.wal;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static com.google.common.base.Preconditions.checkState;
 
 import io.dotkv.engine.journal.disk.Disk;
 import io.dotkv.engine.journal.wal.SegmentFiles.Open;
@@ -28,6 +27,7 @@ public final class FileJournal implements Journal {
     private final long segmentBytes;
     private final SegmentFiles files;
     private final FrameWriter writer;
+    private final LastAppend lastAppend;
 
     /**
      * Its monitor is held during a sync, and taken before that of the journal, which guards all else. The system tells
@@ -52,6 +52,7 @@ public final class FileJournal implements Journal {
         this.mark = mark;
         files = new SegmentFiles(disk, segmentBytes, nonces);
         writer = new FrameWriter(segmentBytes);
+        lastAppend = new LastAppend(disk);
     }
 
     /**
@@ -69,19 +70,20 @@ public final class FileJournal implements Journal {
             List<String> names = disk.list();
             FileJournal journal =
                     new FileJournal(disk, Frame.wholeBlocks(segmentBytes), nonces, new DurableMark(disk, names));
-            journal.recover(JournalSegment.among(names), from, replay);
+            journal.recover(names, from, replay);
             return journal;
         } catch (IOException e) {
             throw new EngineException("cannot open the journal in " + disk + ": " + e.getMessage(), e);
         }
     }
 
-    private void recover(List<JournalSegment> segments, long from, ObjLongConsumer<MemorySegment> replay)
-            throws IOException {
+    private void recover(List<String> names, long from, ObjLongConsumer<MemorySegment> replay) throws IOException {
+        List<JournalSegment> segments = JournalSegment.among(names);
         if (!segments.isEmpty()) {
             disk.sync();
         }
-        JournalReplay recovery = new JournalReplay(disk, segments, mark.position(), from);
+        long marked = Math.max(mark.position(), lastAppend.read(names));
+        JournalReplay recovery = new JournalReplay(disk, segments, marked, from);
         position = recovery.replay(replay);
         durable = position;
         damage = recovery.damage();
@@ -114,27 +116,10 @@ public final class FileJournal implements Journal {
 
     /**
      * Why payloads that were synced may be missing from the replay. Then no file was changed, so that the next start
-     * finds the same, and appends are refused until {@link #startOver}.
+     * finds the same, and appends are refused.
      */
     public synchronized Optional<String> damage() {
         return Optional.ofNullable(damage);
-    }
-
-    /** Deletes a damaged journal. The caller has stored durably what was replayed, the position, and the damage. */
-    public void startOver() {
-        synchronized (mark) {
-            synchronized (this) {
-                checkState(damage != null, "not damaged");
-                try {
-                    delete(JournalSegment.among(disk.list()));
-                    mark.moveTo(position);
-                    disk.sync();
-                } catch (IOException e) {
-                    throw fail(e);
-                }
-                damage = null;
-            }
-        }
     }
 
     @Override
@@ -143,6 +128,9 @@ public final class FileJournal implements Journal {
         try {
             if (!write(payload, sync) && sync) {
                 sync(false);
+            }
+            if (sync) {
+                lastAppend.write(position);
             }
             return position;
         } catch (IOException e) {
@@ -226,6 +214,19 @@ public final class FileJournal implements Journal {
     }
 
     @Override
+    public void syncLastAppend() {
+        synchronized (mark) {
+            try {
+                if (isWritable()) {
+                    lastAppend.sync();
+                }
+            } catch (IOException e) {
+                throw fail(e);
+            }
+        }
+    }
+
+    @Override
     public void release(long released) {
         try {
             List<Open> needless;
@@ -279,6 +280,7 @@ public final class FileJournal implements Journal {
             synchronized (this) {
                 failure = failure == null ? new IOException("it is closed") : failure;
                 files.close();
+                lastAppend.close();
             }
         }
     }

@@ -28,6 +28,12 @@ public interface Journal extends AutoCloseable {
     /** Makes all durable that was appended. Unsynced appends do not wait for it. */
     void sync();
 
+    /**
+     * Makes it durable how far synced appends have come, so that their loss is noticed also after a loss of power.
+     * Appends within a segment do not wait for it.
+     */
+    void syncLastAppend();
+
     /** Says that no replay will begin before a position, which must have been synced. */
     void release(long position);
 

@@ -6,6 +6,7 @@ import static io.dotkv.engine.journal.lane.LaneRig.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.engine.journal.disk.Disk;
+import io.dotkv.engine.journal.disk.DiskFile;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Engine;
@@ -15,6 +16,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 /** Four replicas in two lanes, with ten rows each that only the journals have, when the process is killed. */
@@ -99,6 +102,42 @@ class LaneRecoveryTest {
                 assertThat(withoutVote(engine)).containsExactly(1, 3);
             }
         }
+    }
+
+    @Test
+    void aDamagedJournalIsCopiedBeforeItIsReplacedAndASoundOneIsNot() {
+        damage(rig);
+        List<String> segments = segmentsOf(1);
+
+        rig.open(2, MEMORY);
+        rig.kill();
+        rig.open(1, MEMORY);
+
+        assertThat(rig.copies).hasSize(1);
+        assertThat(rig.copies.getFirst()).containsAll(segments);
+    }
+
+    private List<String> segmentsOf(int lane) {
+        return rig.disk.paths().stream()
+                .filter(path -> path.matches("journal/" + lane + "/.*journal"))
+                .toList();
+    }
+
+    @RepeatedTest(5)
+    void aTailThatIsLostWithThePowerASecondLaterTakesTheVotesOfItsLane(RepetitionInfo repetition) throws IOException {
+        Engine engine = rig.open(2, MEMORY);
+        for (int number = 0; number <= repetition.getCurrentRepetition(); number++) {
+            write(engine, true, batch -> batch.put(key(1, 1, 99), new byte[1]));
+        }
+        rig.time.runFor(LaneRig.SECOND);
+        rig.kill();
+        rig.disk.powerLoss();
+        String newest = segmentsOf(1).getLast().substring("journal/1/".length());
+        try (DiskFile segment = rig.disk.folder("journal").folder("1").open(newest)) {
+            segment.truncate((long) repetition.getCurrentRepetition() * Disk.BLOCK_BYTES);
+        }
+
+        assertThat(withoutVote(rig.open(2, MEMORY))).containsExactly(1, 3);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.dotkv.engine.journal.events.EventSettings;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
@@ -30,6 +31,9 @@ final class LaneRig implements AutoCloseable {
 
     /** What the engine behind was asked to give back, and how much it was told is deleted. */
     final List<String> reclaimed = new ArrayList<>();
+
+    /** The files of the disk at each copy that the engine behind was asked to keep. */
+    final List<List<String>> copies = new ArrayList<>();
 
     long freedBytes;
     volatile Runnable beforeCheckpoint = () -> {};
@@ -108,6 +112,12 @@ final class LaneRig implements AutoCloseable {
         public Snapshot snapshot() {
             beforeSnapshot.run();
             return super.snapshot();
+        }
+
+        @Override
+        public String keepCopy(CopyReason reason) {
+            copies.add(disk.paths());
+            return "a copy is kept";
         }
 
         @Override

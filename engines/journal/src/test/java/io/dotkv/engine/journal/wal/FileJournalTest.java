@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.engine.journal.disk.Disk;
+import io.dotkv.engine.journal.disk.DiskFile;
 import io.dotkv.engine.journal.disk.MemoryDisk;
 import io.dotkv.engine.journal.disk.SystemDisk;
 import io.dotkv.kernel.ports.RandomSource;
@@ -57,8 +58,12 @@ class FileJournalTest {
         return disk.paths().stream().filter(name -> name.endsWith(".journal")).toList();
     }
 
+    private long bytesOfSegments() {
+        return segments().stream().mapToLong(disk::sizeOf).sum();
+    }
+
     @Test
-    void aDamagedFrameThatALaterOneVouchesForIsReportedUntilTheJournalStartsOver() {
+    void aDamagedFrameThatALaterOneVouchesForIsReportedAtEachStart() {
         appendSynced(open(0), "abc");
         disk.powerLoss();
         disk.flip(segments().getFirst(), Disk.BLOCK_BYTES + Frame.HEADER_BYTES);
@@ -68,13 +73,34 @@ class FileJournalTest {
         assertThat(replayed).containsExactly("a");
         assertThat(journal.damage()).get().asString().contains("is damaged");
         assertThatThrownBy(() -> appendSynced(journal, "x")).isInstanceOf(EngineException.class);
+    }
 
-        journal.startOver();
-        disk.powerLoss();
-        appendSynced(open(journal.position()), "d");
-        disk.powerLoss();
-        assertThat(open(journal.position()).damage()).isEmpty();
-        assertThat(replayed).containsExactly("d");
+    private void cutLastSegment(long size) throws IOException {
+        try (DiskFile segment = disk.open(segments().getLast())) {
+            segment.truncate(size);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aLostTailIsDamageAlsoRightAfterTheLastAppend(int keptBlocks) throws IOException {
+        appendSynced(open(0), "abc");
+        disk.restart();
+        cutLastSegment((long) keptBlocks * Disk.BLOCK_BYTES);
+
+        assertThat(open(0).damage()).get().asString().contains("it was synced up to");
+        assertThat(replayed).hasSize(keptBlocks);
+    }
+
+    @Test
+    void aDamagedPositionOfTheLastAppendSaysNothing() {
+        appendSynced(open(0), "abc");
+        disk.restart();
+        for (int at = 0; at < disk.sizeOf("last-append"); at++) {
+            disk.flip("last-append", at);
+            assertThat(open(0).damage()).isEmpty();
+            disk.flip("last-append", at);
+        }
     }
 
     @Test
@@ -130,7 +156,7 @@ class FileJournalTest {
         appendSynced(journal, "n");
         disk.powerLoss();
 
-        assertThat(disk.usedBytes()).isEqualTo(2 * SEGMENT_BYTES);
+        assertThat(bytesOfSegments()).isEqualTo(2 * SEGMENT_BYTES);
         assertThat(open(released).damage()).isEmpty();
         assertThat(replayed).containsExactly("n");
     }
@@ -141,18 +167,18 @@ class FileJournalTest {
         journal.append(bytes("x".repeat(10 * SEGMENT_BYTES)), true);
         journal.release(appendSynced(journal, "a"));
 
-        assertThat(disk.usedBytes()).isEqualTo(Disk.BLOCK_BYTES);
+        assertThat(bytesOfSegments()).isEqualTo(Disk.BLOCK_BYTES);
     }
 
     @Test
-    void aSyncedAppendIsOneOperationAndFilesGrowWithTheirUse() {
+    void aSyncedAppendWritesItsFrameAndItsPositionAndFilesGrowWithTheirUse() {
         FileJournal journal = open(disk, 32 << 20, 0);
         assertThat(disk.operations()).isZero();
         appendSynced(journal, "a");
         long before = disk.operations();
         appendSynced(journal, "b".repeat(20));
 
-        assertThat(disk.operations() - before).isEqualTo(20);
+        assertThat(disk.operations() - before).isEqualTo(2 * 20);
         assertThat(disk.usedBytes()).isBetween(22L * Disk.BLOCK_BYTES, 42L * Disk.BLOCK_BYTES);
     }
 
