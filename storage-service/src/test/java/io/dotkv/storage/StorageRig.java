@@ -368,7 +368,7 @@ public final class StorageRig implements AutoCloseable {
     void flipBitIn(byte[] part) throws IOException {
         int flipped = 0;
         try (Stream<Path> files = Files.list(folder.resolve("engine"))) {
-            for (Path file : files.filter(any -> any.toString().matches(".*[.](sst|segment)"))
+            for (Path file : files.filter(any -> any.toString().matches(".*[.](sst|blob|segment)"))
                     .toList()) {
                 byte[] bytes = Files.readAllBytes(file);
                 int at = com.google.common.primitives.Bytes.indexOf(bytes, part);

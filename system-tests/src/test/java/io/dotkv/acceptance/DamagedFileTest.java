@@ -115,8 +115,8 @@ class DamagedFileTest {
     private static void flip(Path data, byte[] part) throws IOException {
         int flipped = 0;
         try (Stream<Path> files = Files.list(data.resolve("storage/rocksdb"))) {
-            for (Path file :
-                    files.filter(any -> any.toString().endsWith(".sst")).toList()) {
+            for (Path file : files.filter(any -> any.toString().matches(".*\\.(sst|blob)"))
+                    .toList()) {
                 byte[] bytes = Files.readAllBytes(file);
                 for (int at = 0; at + part.length <= bytes.length; at++) {
                     if (Arrays.equals(bytes, at, at + part.length, part, 0, part.length)) {

@@ -202,8 +202,8 @@ class DamagedDisksTest {
         byte[] part = Arrays.copyOfRange(value.array(), 25_000, 25_100);
         int flipped = 0;
         try (Stream<Path> files = Files.list(folder.resolve(node.id().name()).resolve("engine"))) {
-            for (Path file :
-                    files.filter(any -> any.toString().endsWith(".sst")).toList()) {
+            for (Path file : files.filter(any -> any.toString().matches(".*\\.(sst|blob)"))
+                    .toList()) {
                 byte[] bytes = Files.readAllBytes(file);
                 String text = new String(bytes, StandardCharsets.ISO_8859_1);
                 int at = text.indexOf(new String(part, StandardCharsets.ISO_8859_1));

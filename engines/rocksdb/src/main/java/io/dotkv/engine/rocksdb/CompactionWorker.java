@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts deleted data on a thread of its own: ranges on request, and everything when {@link DeletedData} says so.
- * RocksDB itself compacts only when later writes fill a level, which can take for ever.
+ * RocksDB itself compacts only when later writes fill a level, which can take for ever. The thread also looks after
+ * the {@link BlobFiles}.
  */
 final class CompactionWorker {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionWorker.class);
@@ -43,6 +44,7 @@ final class CompactionWorker {
     private final RocksDB db;
     private final NativeUse use;
     private final DamageMark mark;
+    private final BlobFiles blobs;
     private final Path directory;
     private final long stepBytes;
     private final Queue<KeyRange> ranges = new LinkedBlockingQueue<>(PartitionId.MAX_PARTITIONS);
@@ -62,10 +64,11 @@ final class CompactionWorker {
     private record KeyRange(Bytes from, Bytes to) {}
 
     /** @param stepBytes how much one step of a compaction writes before it deletes its inputs */
-    CompactionWorker(RocksDB db, NativeUse use, DamageMark mark, Path directory, long stepBytes) {
+    CompactionWorker(RocksDB db, NativeUse use, DamageMark mark, BlobFiles blobs, Path directory, long stepBytes) {
         this.db = db;
         this.use = use;
         this.mark = mark;
+        this.blobs = blobs;
         this.directory = directory;
         this.stepBytes = stepBytes;
     }
@@ -118,6 +121,11 @@ final class CompactionWorker {
             while (!mark.isSet() && !ranges.isEmpty() && System.nanoTime() - requestedNanos >= QUIET_NANOS) {
                 compact(ranges.remove());
             }
+            if (!mark.isSet()) {
+                // Without a pause: garbage comes as fast as values are overwritten.
+                blobs.collectGarbage(ofAll, stepBytes, directory.toFile().getUsableSpace());
+            }
+            separateLeftovers();
         } catch (RocksDBException e) {
             var _ = mark.noted(RocksFailures.of("cannot compact", e));
             LOG.debug("The space of deleted data comes back later: {}", e.getMessage());
@@ -128,11 +136,21 @@ final class CompactionWorker {
         }
     }
 
+    private void separateLeftovers() throws RocksDBException {
+        boolean hasMore = true;
+        while (hasMore && !mark.isSet() && !worker.isShutdown() && hasRoomFor(measure())) {
+            hasMore = blobs.separateLeftover();
+        }
+    }
+
+    /** A compaction that fills the disk ends all writes. */
+    private boolean hasRoomFor(DeletedData all) {
+        return directory.toFile().getUsableSpace() >= 2 * Math.min(all.bytes(), stepBytes);
+    }
+
     private void compactAllIfWorthwhile() throws RocksDBException {
         DeletedData deleted = measure();
-        // So does one that fills the disk.
-        if (!deleted.isWorthCompacting()
-                || directory.toFile().getUsableSpace() < 2 * Math.min(deleted.bytes(), stepBytes)) {
+        if (!deleted.isWorthCompacting() || !hasRoomFor(deleted)) {
             return;
         }
         long startNanos = System.nanoTime();
@@ -146,7 +164,7 @@ final class CompactionWorker {
     private DeletedData measure() throws RocksDBException {
         long entries = db.getLongProperty("rocksdb.num-entries-active-mem-table");
         long tombstones = db.getLongProperty("rocksdb.num-deletes-active-mem-table");
-        long bytes = db.getLongProperty("rocksdb.cur-size-active-mem-table");
+        long bytes = db.getLongProperty("rocksdb.cur-size-active-mem-table") + BlobFiles.bytesOf(db);
         for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
             entries += file.numEntries() > 0 ? file.numEntries() : file.size() / ASSUMED_ENTRY_BYTES;
             tombstones += file.numDeletions();
@@ -159,7 +177,8 @@ final class CompactionWorker {
         try (Slice first = new Slice(range.from.array());
                 Slice last = new Slice(range.to.array())) {
             long size = db.getApproximateSizes(List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES)[0];
-            if (size >= WORTHWHILE_BYTES) {
+            // A few bytes of a table file may be all that keeps large values alive.
+            if (size >= WORTHWHILE_BYTES || BlobFiles.bytesOf(db) > 0) {
                 db.compactRange(db.getDefaultColumnFamily(), range.from.array(), range.to.array(), ofRange);
             }
         }

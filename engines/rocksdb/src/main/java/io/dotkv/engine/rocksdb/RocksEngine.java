@@ -46,6 +46,7 @@ public final class RocksEngine implements Engine {
     private final DamageMark mark;
     private final NativeUse use = new NativeUse();
     private final ProbeGate probes = new ProbeGate();
+    private final BlobFiles blobs;
     private final CompactionWorker space;
     private final ReadOptions cachedOnly = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final ReadOptions fromDisk = new ReadOptions();
@@ -57,7 +58,8 @@ public final class RocksEngine implements Engine {
         this.db = db;
         this.directory = directory;
         this.mark = DamageMark.of(directory, this::stopCompactions);
-        this.space = new CompactionWorker(db, use, mark, directory, resources.compactionStepBytes());
+        this.blobs = new BlobFiles(db, resources.options());
+        this.space = new CompactionWorker(db, use, mark, blobs, directory, resources.compactionStepBytes());
     }
 
     /**
@@ -186,7 +188,7 @@ public final class RocksEngine implements Engine {
     private synchronized boolean writeSorted(Batch batch) throws RocksDBException {
         try (SortedWrite write = new SortedWrite(this, resources.options(), directory.resolve(NEXT_TABLE))) {
             batch.applyTo(write);
-            write.commit(db, synced);
+            write.commit(db, synced, blobs);
             return true;
         } catch (RocksDBException e) {
             if (!RocksFailures.isDamage(e)) {
@@ -282,6 +284,7 @@ public final class RocksEngine implements Engine {
                 return db.getApproximateSizes(
                                 List.of(new Range(first, last)),
                                 SizeApproximationFlag.INCLUDE_FILES,
+                                SizeApproximationFlag.INCLUDE_BLOB_FILES,
                                 SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
             }
         });

@@ -13,8 +13,10 @@ final class RocksFailures {
     /**
      * RocksDB has one code for all errors of the system, and names the call in words. The words for the error itself
      * depend on the locale and on the file system: EIO, EBADMSG, EUCLEAN and others report unreadable data.
+     * A missing table file fails the opening, but a missing blob file only the reads of its values.
      */
-    private static final Pattern FAILED_READ = Pattern.compile("While (pread|reading|prefetching) ");
+    private static final Pattern FAILED_READ =
+            Pattern.compile("While (pread|reading|prefetching) |\\.blob: No such file");
 
     private RocksFailures() {}
 

@@ -31,6 +31,11 @@ final class RocksStatistics {
                         "level",
                         levels.stream().mapToDouble(LevelMetaData::size)),
                 gauge(
+                        "dotkv.engine.blob.size",
+                        "By",
+                        "Size of the files of large values, which are in no level.",
+                        (double) BlobFiles.bytesOf(db)),
+                gauge(
                         "dotkv.engine.compaction.pending",
                         "By",
                         "Estimate of what compactions have to rewrite.",

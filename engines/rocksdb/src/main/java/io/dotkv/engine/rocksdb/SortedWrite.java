@@ -37,6 +37,7 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
     private final Engine.Batch first = new Engine.Batch();
 
     private long firstBytes;
+    private long largeBytes;
     private @Nullable RocksBatch ordinary;
     private @Nullable TableFile file;
 
@@ -68,6 +69,7 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
 
     @Override
     public void put(byte[] key, byte[] value) {
+        largeBytes += value.length >= BlobFiles.LEAST_BYTES ? value.length : 0;
         targetOf(key.length + value.length).put(key, value);
     }
 
@@ -90,7 +92,7 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
     }
 
     /** Makes all changes durable and visible, in one step. */
-    void commit(RocksDB db, WriteOptions synced) throws RocksDBException {
+    void commit(RocksDB db, WriteOptions synced, BlobFiles blobs) throws RocksDBException {
         if (file == null) {
             if (ordinary == null) {
                 ordinary = new RocksBatch();
@@ -100,6 +102,7 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
             return;
         }
         file.writer.finish();
+        long fileBytes = path.toFile().length();
         readIntoSystemCache();
         try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
                 WriteBatch nothing = new WriteBatch();
@@ -107,6 +110,9 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
             // Only a write waits while compactions lag; an ingestion would add files to level 0 without a bound.
             db.write(unlogged, nothing);
             db.ingestExternalFile(List.of(path.toString()), moving);
+        }
+        if (largeBytes > BlobFiles.TOLERATED_BYTES) {
+            blobs.separateIngested(fileBytes);
         }
     }
 

@@ -74,7 +74,7 @@ class BadSectorTest {
     /** Returns the row that is unreadable then. */
     private Row startWithBadSectors() throws IOException {
         ann.start();
-        KEYS.forEach(key -> ann.put(key, "x".repeat(50_000)));
+        KEYS.forEach(key -> ann.put(key, "x".repeat(10_000)));
         Row row = ann.row(CART);
         ann.close();
         // A start writes what it finds in the log to a file.

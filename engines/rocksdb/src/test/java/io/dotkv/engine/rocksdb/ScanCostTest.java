@@ -181,10 +181,9 @@ class ScanCostTest {
 
         assertThat(scan("", 2, isReverse)).isEqualTo(600);
 
-        double reads = work.getBlockReadByte() / 600.0 / valueBytes;
+        double reads = (work.getBlockReadByte() + work.getBlobReadByte()) / 600.0 / valueBytes;
         System.out.printf(Locale.ROOT, "values of %,d bytes: a scan reads each %.1f times%n", valueBytes, reads);
-        // Without a compaction, each seek reads a block of up to ten levels and files of level 0.
-        assertThat(reads).isLessThan(IS_FULL ? 30 : 6);
+        assertThat(reads).isLessThan(6);
     }
 
     private long seeksOfFirstPage(String prefix, int limit) {
@@ -260,7 +259,8 @@ class ScanCostTest {
 
     private long bytesOfRocksDb() {
         return rocks.statistics().stream()
-                .filter(statistic -> List.of("dotkv.engine.memtable.size", "dotkv.engine.level.size")
+                .filter(statistic -> List.of(
+                                "dotkv.engine.memtable.size", "dotkv.engine.level.size", "dotkv.engine.blob.size")
                         .contains(statistic.name()))
                 .flatMap(statistic -> statistic.values().stream())
                 .mapToLong(Double::longValue)

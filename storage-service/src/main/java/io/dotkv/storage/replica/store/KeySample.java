@@ -6,6 +6,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 
@@ -21,6 +22,9 @@ public record KeySample(long keys, long rowsRead) {
 
     /** Fewer rows in whole partitions say less than their share of the bytes. */
     private static final int SIGNIFICANT_ROWS = 1_000;
+
+    /** An engine may keep such rows apart from their keys, and then cannot measure a range of a few. */
+    private static final int LARGE_ROW_BYTES = 16 << 10;
 
     /** Reads the disk. */
     public static KeySample of(Engine engine, List<PartitionId> partitions) {
@@ -39,7 +43,9 @@ public record KeySample(long keys, long rowsRead) {
                     if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
                         double keys = rowsOfWhole >= SIGNIFICANT_ROWS
                                 ? (double) rowsOfWhole * partitions.size() / whole
-                                : rows / shareOfBytes(engine, partitions, prefix, whole, key);
+                                : bytes / rows >= LARGE_ROW_BYTES
+                                        ? rows / shareOfLargeRows(engine, bytes, whole, partitions.size())
+                                        : rows / shareOfBytes(engine, partitions, prefix, whole, key);
                         return new KeySample(Math.round(keys), MAX_ROWS);
                     }
                     bytes += key.bytes().length() + finder.encodedRow().length;
@@ -49,6 +55,15 @@ public record KeySample(long keys, long rowsRead) {
             }
         }
         return new KeySample(rows, Math.max(rows, bytes * MAX_ROWS / MAX_BYTES));
+    }
+
+    /**
+     * Which share of all rows has these bytes. Other data and compression falsify the size of the engine, so the number
+     * of whole partitions that were read bounds the share, with room for chance.
+     */
+    private static double shareOfLargeRows(Engine engine, long bytes, int whole, int partitions) {
+        double ofBytes = (double) bytes / engine.bytesWithin(new byte[0], RebuildKeys.endOfStorage());
+        return Math.clamp(ofBytes, whole / 2.0 / partitions, (whole + 1.0) / partitions);
     }
 
     /** Which share of all bytes lies before a key of the partition with this index. */

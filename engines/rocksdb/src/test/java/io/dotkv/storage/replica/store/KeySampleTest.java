@@ -57,7 +57,7 @@ class KeySampleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"256, 50000, 10", "1, 50000, 10", "256, 150, 100000"})
+    @CsvSource({"256, 50000, 10", "1, 50000, 10", "256, 150, 100000", "1, 150, 100000"})
     void manyAreEstimatedFromABoundedSample(int partitions, int count, int valueBytes) {
         List<Key> keys =
                 IntStream.range(0, count).mapToObj(n -> Key.of("key " + n)).toList();
