@@ -8,6 +8,7 @@ import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.workload.BurstClients;
 import io.dotkv.simulation.workload.CheckedClients;
 import io.dotkv.simulation.workload.ClientPorts;
+import io.dotkv.simulation.workload.DeletingClient;
 import io.dotkv.simulation.workload.ExpiryClient;
 import io.dotkv.simulation.workload.FeedConsumer;
 import io.dotkv.simulation.workload.RedisClients;
@@ -46,7 +47,7 @@ public final class Run {
             clients.add(new SimulatedClient("c" + number, world));
         }
         this.others = switch (options.workload()) {
-            case BASIC -> List.of();
+            case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
             case REDIS -> List.of(new RedisClients(clientPorts()));
             case FEEDS ->

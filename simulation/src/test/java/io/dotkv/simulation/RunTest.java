@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.system.WatchedRun;
+import io.dotkv.simulation.workload.DeletingClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,18 @@ class RunTest {
                     .as("dotkv sim --data-loss --workload redis --seed %d", seed)
                     .isEmpty();
         }
+    }
+
+    @Test
+    void everythingHoldsWhileLargeCollectionsAreDeleted() {
+        LongStream.iterate(2_000_000, seed -> seed + 1)
+                .filter(DeletingClient::takesPart)
+                .limit(Integer.getInteger("dotkv.simulation.runs", Soak.size(2, 100)))
+                .forEach(seed -> assertThat(
+                                WatchedRun.of(seed, RunOptions.defaults().withDataLoss())
+                                        .violations())
+                        .as("dotkv sim --data-loss --seed %d", seed)
+                        .isEmpty());
     }
 
     @ParameterizedTest

@@ -1,27 +1,17 @@
 package io.dotkv.simulation.workload;
 
 import com.google.common.collect.Iterators;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;
 import io.dotkv.simulation.redis.MergingHistory;
 import io.dotkv.simulation.redis.Pipeline;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.RowPage;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Clients of the Redis port. During the faults database 1 must be linearizable, and database 0 must lose nothing. Then
@@ -32,10 +22,9 @@ public final class RedisClients implements CheckedClients {
 
     private static final int CALM_CLIENTS = 32;
     private static final int CALLS_OF_CALM_CLIENT = 6;
-    private static final int SWEEP_SECONDS = 90;
 
     private final ClientPorts ports;
-    private final RedisSessions sessions;
+    private final CommandRounds rounds;
     private final CommandHistory strict;
     private final CommandHistory merging = new MergingHistory();
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
@@ -43,7 +32,7 @@ public final class RedisClients implements CheckedClients {
 
     public RedisClients(ClientPorts ports) {
         this.ports = ports;
-        this.sessions = new RedisSessions(ports);
+        this.rounds = new CommandRounds(ports);
         this.strict = new LinearHistory(1, ports::nowNanos);
     }
 
@@ -52,7 +41,7 @@ public final class RedisClients implements CheckedClients {
         MergingHistory.KEYS.forEach(key -> ports.history().commanded(Key.of(key)));
         int thinkMillis = 100 << ports.random().nextInt(4);
         for (CommandHistory history : List.of(strict, strict, strict, merging, merging, merging)) {
-            clients.add(work(history, thinkMillis, () -> !isOver));
+            clients.add(rounds.work(history, thinkMillis, () -> !isOver));
         }
     }
 
@@ -61,115 +50,25 @@ public final class RedisClients implements CheckedClients {
         isOver = true;
     }
 
-    private CompletableFuture<?> work(CommandHistory history, int thinkMillis, BooleanSupplier goesOn) {
-        return repeat(thinkMillis, next -> {
-            if (!goesOn.getAsBoolean()) {
-                next.accept(false);
-                return;
-            }
-            Pipeline pipeline = history.next(ports.random());
-            sessions.send(pipeline, answer -> {
-                pipeline.ended().accept(answer);
-                next.accept(true);
-            });
-        });
-    }
-
-    /** Runs a step after each pause, while it says that there is to be another. */
-    private CompletableFuture<Void> repeat(int pauseMillis, Consumer<Consumer<Boolean>> step) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        repeat(pauseMillis, step, done);
-        return done;
-    }
-
-    private void repeat(int pauseMillis, Consumer<Consumer<Boolean>> step, CompletableFuture<Void> done) {
-        ports.within(
-                pauseMillis,
-                () -> step.accept(isAgain -> {
-                    if (isAgain) {
-                        repeat(pauseMillis, step, done);
-                    } else {
-                        done.complete(null);
-                    }
-                }));
-    }
-
     @Override
     public CompletableFuture<?> finish(FinalState rest) {
         CommandHistory calm = new LinearHistory(0, ports::nowNanos);
         Pipeline deletion = new Pipeline(0, List.of("DEL " + String.join(" ", MergingHistory.KEYS)), _ -> {});
-        return all(clients.stream())
-                .thenCompose(_ -> check(strict, "StrictCommandsAreLinearizable", "Database 1 is linearizable."))
-                .thenCompose(_ -> check(
+        return CommandRounds.all(clients.stream())
+                .thenCompose(_ -> rounds.check(strict, "StrictCommandsAreLinearizable", "Database 1 is linearizable."))
+                .thenCompose(_ -> rounds.check(
                         merging,
                         "CommandsMerge",
                         "Database 0 loses nothing acknowledged, and nothing removed returns."))
-                .thenCompose(_ -> all(IntStream.range(0, CALM_CLIENTS).mapToObj(_ -> {
-                    Iterator<Integer> calls =
-                            IntStream.range(0, CALLS_OF_CALM_CLIENT).iterator();
-                    return work(calm, 5, () -> Iterators.advance(calls, 1) == 1);
-                })))
-                .thenCompose(
-                        _ -> check(calm, "CalmCommandsAreLinearizable", "Without faults, database 0 is linearizable."))
-                .thenCompose(_ -> insist(deletion))
-                .thenCompose(_ -> awaitSweeps());
-    }
-
-    private CompletableFuture<?> check(CommandHistory history, String invariant, String sentence) {
-        return all(history.lastReads().stream().map(this::insist))
-                .thenRun(() -> history.violation().ifPresent(how -> ports.violated(invariant, sentence, how)));
-    }
-
-    /** Sends it until a member does it. */
-    private CompletableFuture<?> insist(Pipeline pipeline) {
-        return repeat(
-                300,
-                next -> sessions.send(pipeline, answer -> {
-                    if (answer.isDone()) {
-                        pipeline.ended().accept(answer);
-                    }
-                    next.accept(!answer.isDone());
-                }));
-    }
-
-    private CompletableFuture<?> awaitSweeps() {
-        long endNanos = ports.nowNanos() + SWEEP_SECONDS * 1_000 * ClientPorts.MILLI;
-        return repeat(4_000, next -> {
-            List<String> left = new ArrayList<>();
-            Stream<SimulatedNode> members = ports.nodes().stream().filter(node -> node.isUp() && node.isMember());
-            var _ = all(members.map(node -> findRows(node, left))).thenRun(() -> {
-                if (!left.isEmpty() && ports.nowNanos() > endNanos) {
-                    ports.violated(
-                            "DeletedCollectionsLeaveNothing",
-                            "The rows of a deleted collection are freed.",
-                            "there are still " + left);
-                }
-                next.accept(!left.isEmpty());
-            });
-        });
-    }
-
-    private CompletableFuture<?> findRows(SimulatedNode node, List<String> left) {
-        long deadlineNanos = node.clock().monotonicNanos() + 10_000 * ClientPorts.MILLI;
-        return all(node.clocks(Set.of()).orElse(List.of()).stream()
-                .map(clock -> node.storage()
-                        .call(new Requests.Scan(
-                                0, Bytes.EMPTY, ElementRows.PREFIX, 10_000, Set.of(clock.partition()), deadlineNanos))
-                        .thenAccept(outcome -> {
-                            if (!(outcome instanceof Outcome.Done<RowPage>(RowPage page))
-                                    || page.rows().stream().anyMatch(row -> isDeleted(row.key()))) {
-                                left.add("rows of partition " + clock.partition() + " at " + node.id());
-                            }
-                        })
-                        .toCompletableFuture()));
-    }
-
-    private boolean isDeleted(Key row) {
-        ElementRows collection = ElementRows.of(row);
-        return collection != null && ports.history().isCommanded(collection.owner());
-    }
-
-    private static CompletableFuture<Void> all(Stream<CompletableFuture<?>> stages) {
-        return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new));
+                .thenCompose(_ ->
+                        CommandRounds.all(IntStream.range(0, CALM_CLIENTS).mapToObj(_ -> {
+                            Iterator<Integer> calls =
+                                    IntStream.range(0, CALLS_OF_CALM_CLIENT).iterator();
+                            return rounds.work(calm, 5, () -> Iterators.advance(calls, 1) == 1);
+                        })))
+                .thenCompose(_ -> rounds.check(
+                        calm, "CalmCommandsAreLinearizable", "Without faults, database 0 is linearizable."))
+                .thenCompose(_ -> rounds.insist(deletion))
+                .thenCompose(_ -> rounds.awaitSweeps());
     }
 }

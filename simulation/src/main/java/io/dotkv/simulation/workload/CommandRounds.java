@@ -1,0 +1,124 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.simulation.redis.CommandHistory;
+import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Sends the commands of histories to the Redis sessions of the nodes, and checks what is left of them. */
+final class CommandRounds {
+
+    private static final int SWEEP_SECONDS = 90;
+
+    private final ClientPorts ports;
+    private final RedisSessions sessions;
+
+    CommandRounds(ClientPorts ports) {
+        this.ports = ports;
+        this.sessions = new RedisSessions(ports);
+    }
+
+    CompletableFuture<?> work(CommandHistory history, int thinkMillis, BooleanSupplier goesOn) {
+        return repeat(thinkMillis, next -> {
+            if (!goesOn.getAsBoolean()) {
+                next.accept(false);
+                return;
+            }
+            Pipeline pipeline = history.next(ports.random());
+            sessions.send(pipeline, answer -> {
+                pipeline.ended().accept(answer);
+                next.accept(true);
+            });
+        });
+    }
+
+    /** Runs a step after each pause, while it says that there is to be another. */
+    private CompletableFuture<Void> repeat(int pauseMillis, Consumer<Consumer<Boolean>> step) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        repeat(pauseMillis, step, done);
+        return done;
+    }
+
+    private void repeat(int pauseMillis, Consumer<Consumer<Boolean>> step, CompletableFuture<Void> done) {
+        ports.within(
+                pauseMillis,
+                () -> step.accept(isAgain -> {
+                    if (isAgain) {
+                        repeat(pauseMillis, step, done);
+                    } else {
+                        done.complete(null);
+                    }
+                }));
+    }
+
+    CompletableFuture<?> check(CommandHistory history, String invariant, String sentence) {
+        return all(history.lastReads().stream().map(this::insist))
+                .thenRun(() -> history.violation().ifPresent(how -> ports.violated(invariant, sentence, how)));
+    }
+
+    /** Sends it until a member does it. */
+    CompletableFuture<?> insist(Pipeline pipeline) {
+        return repeat(
+                300,
+                next -> sessions.send(pipeline, answer -> {
+                    if (answer.isDone()) {
+                        pipeline.ended().accept(answer);
+                    }
+                    next.accept(!answer.isDone());
+                }));
+    }
+
+    /** Waits until no member has a row of the collections that commands have written. */
+    CompletableFuture<?> awaitSweeps() {
+        long endNanos = ports.nowNanos() + SWEEP_SECONDS * 1_000 * ClientPorts.MILLI;
+        return repeat(4_000, next -> {
+            List<String> left = new ArrayList<>();
+            Stream<SimulatedNode> members = ports.nodes().stream().filter(node -> node.isUp() && node.isMember());
+            var _ = all(members.map(node -> findRows(node, left))).thenRun(() -> {
+                if (!left.isEmpty() && ports.nowNanos() > endNanos) {
+                    ports.violated(
+                            "DeletedCollectionsLeaveNothing",
+                            "The rows of a deleted collection are freed.",
+                            "there are still " + left);
+                }
+                next.accept(!left.isEmpty());
+            });
+        });
+    }
+
+    private CompletableFuture<?> findRows(SimulatedNode node, List<String> left) {
+        long deadlineNanos = node.clock().monotonicNanos() + 10_000 * ClientPorts.MILLI;
+        return all(node.clocks(Set.of()).orElse(List.of()).stream()
+                .map(clock -> node.storage()
+                        .call(new Requests.Scan(
+                                0, Bytes.EMPTY, ElementRows.PREFIX, 10_000, Set.of(clock.partition()), deadlineNanos))
+                        .thenAccept(outcome -> {
+                            if (!(outcome instanceof Outcome.Done<RowPage>(RowPage page))
+                                    || page.rows().stream().anyMatch(row -> isDeleted(row.key()))) {
+                                left.add("rows of partition " + clock.partition() + " at " + node.id());
+                            }
+                        })
+                        .toCompletableFuture()));
+    }
+
+    private boolean isDeleted(Key row) {
+        ElementRows collection = ElementRows.of(row);
+        return collection != null && ports.history().isCommanded(collection.owner());
+    }
+
+    static CompletableFuture<Void> all(Stream<CompletableFuture<?>> stages) {
+        return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new));
+    }
+}
