@@ -71,7 +71,7 @@ final class RedisCalls {
         return history.violation();
     }
 
-    private static PipelineAnswer send(Pipeline pipeline, int port) {
+    static PipelineAnswer send(Pipeline pipeline, int port) {
         StringBuilder sent = new StringBuilder();
         List<Request> requests = pipeline.requests();
         for (Request request : requests) {

@@ -39,6 +39,9 @@ public final class Convergence {
     /** For so long a replica that has come back may lack writes, as far as others can tell. */
     private static final long RETURN_NANOS = 30_000_000_000L;
 
+    /** After a pull with so many events, more are likely to come: a sweep goes on when its peers have reported. */
+    private static final long MANY_EVENTS = 8_192;
+
     private final Storage own;
     private final ReplicationPorts surroundings;
     private final Runnable onOwnForgot;
@@ -53,6 +56,7 @@ public final class Convergence {
     private @Nullable Topology topology;
     private SortedMap<NodeId, Set<PartitionId>> shared = new TreeMap<>();
     private long placement;
+    private long hurriesUntilNanos = Long.MIN_VALUE;
 
     private static final class Running {
         private final Pull pull;
@@ -250,7 +254,7 @@ public final class Convergence {
     private Set<PartitionId> busy() {
         Set<PartitionId> busy = new LinkedHashSet<>();
         for (Running one : running.values()) {
-            if (nowNanos() - one.progressedNanos <= PATIENCE_NANOS) {
+            if (nowNanos() - one.progressedNanos <= PATIENCE_NANOS || one.pull.isJoiningRange()) {
                 busy.addAll(one.part.partitions());
             }
         }
@@ -260,7 +264,10 @@ public final class Convergence {
     private void ended(NodeId node, PullRounds.Part part, Pull.Ended ended) {
         running.remove(node);
         boolean failed = !ended.trouble().isEmpty();
-        boolean isOver = rounds.ended(node, part, failed, !ended.allVote());
+        if (ended.events() >= MANY_EVENTS) {
+            hurriesUntilNanos = nowNanos() + surroundings.settings().pulls().intervalNanos();
+        }
+        boolean isOver = rounds.ended(node, part, failed, !ended.allVote() || nowNanos() < hurriesUntilNanos);
         Topology current = topology;
         if (current != null && part.round().isCurrent()) {
             current.find(node).ifPresent(replica -> replica.pulledUnder(placement));
@@ -302,7 +309,7 @@ public final class Convergence {
             } else if (nowNanos - one.progressedNanos
                     > surroundings.settings().pulls().stallNanos()) {
                 one.pull.giveUp("no message for a long time");
-            } else if (nowNanos - one.progressedNanos > PATIENCE_NANOS) {
+            } else if (nowNanos - one.progressedNanos > PATIENCE_NANOS && !one.pull.isJoiningRange()) {
                 reports.waits(entry.getKey(), "it sends nothing", one.progressedNanos);
             }
         }

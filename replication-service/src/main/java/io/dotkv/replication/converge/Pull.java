@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
  * <p>Answers come on any thread.
  */
 public final class Pull {
+    /** For one message. They take about as long as its sender waits. */
+    private static final int MOST_CALLS = 7;
+
     private final Storage own;
     private final Storage peer;
     private final Function<PullMessage, CompletionStage<?>> rest;
@@ -38,6 +41,7 @@ public final class Pull {
     private final AtomicLong messages = new AtomicLong();
     private volatile Set<PartitionId> copied = Set.of();
     private volatile boolean ownForgot;
+    private volatile boolean isJoiningRange;
     private volatile String trouble = "";
 
     /**
@@ -83,6 +87,11 @@ public final class Pull {
         return messages.get();
     }
 
+    /** Whether the own storage works on a range of a full answer. That takes long if it deletes many rows. */
+    boolean isJoiningRange() {
+        return isJoiningRange;
+    }
+
     /** Ends it now; the peer is told at its next message. */
     void giveUp(String why) {
         end(Outcome.unknown(why));
@@ -101,14 +110,32 @@ public final class Pull {
         if (message instanceof PullMessage.Rows rows && !rows.unreadable().isEmpty()) {
             trouble = "partition " + rows.partition() + ": " + rows.unreadable().getFirst();
         }
-        return own.call(new Requests.Absorb(message))
-                .thenAccept(this::absorbed)
+        isJoiningRange =
+                message instanceof PullMessage.Rows rows && rows.whole().isPresent();
+        return absorb(message, MOST_CALLS)
                 .thenCompose(taken -> copied.contains(message.partition())
                         ? rest.apply(message)
                         : CompletableFuture.completedStage(null));
     }
 
+    /** The storage takes a message that deletes very many rows in several calls, each of which continues the last. */
+    private CompletionStage<Void> absorb(PullMessage message, int callsLeft) {
+        return own.call(new Requests.Absorb(message)).thenCompose(outcome -> {
+            if (!(outcome instanceof Outcome.Refused<Integer>(Refusal refusal))
+                    || refusal.reason() != Refusal.Reason.EXPIRED) {
+                absorbed(outcome);
+                return CompletableFuture.completedStage(null);
+            } else if (callsLeft == 1 || ended.get()) {
+                giveUp("many deleted rows are being removed here, and the next pull continues with them");
+                return CompletableFuture.failedStage(new CancellationException("the pull was given up"));
+            }
+            messages.incrementAndGet();
+            return absorb(message, callsLeft - 1);
+        });
+    }
+
     private void absorbed(Outcome<Integer> outcome) {
+        isJoiningRange = false;
         if (outcome instanceof Outcome.Done<Integer>(Integer news)) {
             events.addAndGet(news);
         } else {

@@ -2,6 +2,7 @@ package io.dotkv.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Strings;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -21,10 +22,16 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How much work commands cause at a time, in steps of the engine and in virtual time. */
 @Tag("simulation")
@@ -34,14 +41,96 @@ class BoundedCommandsTest {
     private long largestBatchBytes;
     private long runs;
 
-    private final SimulatedCluster c =
-            SimulatedCluster.of(SimulatedCluster.Setup.of(1).with(new FaultHooks() {
-                @Override
-                public Engine engine(NodeId node, Engine simulated) {
-                    return new CountingEngine(simulated);
-                }
-            }));
-    private final ScriptedNode n1 = c.node("n1");
+    /** How many deleted keys the cursors have passed, as those of an engine do until a compaction. */
+    private long passed;
+
+    private SimulatedCluster c = clusterOf(1);
+    private ScriptedNode n1 = c.node("n1");
+
+    private SimulatedCluster clusterOf(int nodes) {
+        return SimulatedCluster.of(SimulatedCluster.Setup.of(nodes).with(new FaultHooks() {
+            @Override
+            public Engine engine(NodeId node, Engine simulated) {
+                return new CountingEngine(simulated);
+            }
+        }));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 1", "300, 1", "300, 0"})
+    void aRankCostsAFewHundredStepsWhateverTheLengthOfTheMembers(int length, int scoreStep) {
+        IntFunction<String> member = number -> Strings.padStart("" + number, length, '0');
+        run(scored(0, 3_000, number -> number * scoreStep, member));
+        run(command("zrank", "k", member.apply(2_999)));
+        steps = 0;
+
+        assertThat(run(command("zrank", "k", member.apply(2_900)))).isEqualTo(Reply.of(2_900));
+        assertThat(steps).isLessThan(800);
+    }
+
+    @Test
+    void aMemberThatIsBothInlineAndInARowLeavesRanksExactAndCheap() {
+        c = clusterOf(3);
+        n1 = c.node("n1");
+        c.pass(15 * SimulatedCluster.SECOND);
+        c.cut("n3", "n1", "n2");
+        c.pass(10 * SimulatedCluster.SECOND);
+        run(scored(0, 3_000, number -> number, number -> "m" + number));
+        c.pass(SimulatedCluster.SECOND);
+        List<Command> inline = List.of(command("zadd", "k", 2_000.5, "m5"));
+        ScriptedNode n3 = c.node("n3");
+        c.done(n3.replication()
+                .run(new RunCommands(inline, Consistency.ONE, new CommandId(++runs, 0), 0, false, n3.deadlineNanos())));
+        c.heal();
+        c.pass(30 * SimulatedCluster.SECOND);
+        run(command("zrank", "k", "m2999"));
+        steps = 0;
+
+        assertThat(run(command("zrank", "k", "m2900"))).isEqualTo(Reply.of(2_900));
+        assertThat(steps).isLessThan(800);
+        assertThat(run(command("zrank", "k", "m1000"))).isEqualTo(Reply.of(999));
+        assertThat(run(command("zrange", "k", 999, 999))).isEqualTo(Reply.array(List.of(Reply.text("m1000"))));
+        assertThat(run(command("zrange", "k", 2_000, 2_000))).isEqualTo(Reply.array(List.of(Reply.text("m5"))));
+    }
+
+    @Test
+    void aCappedRankingPassesNoneOfItsRemovedMembers() {
+        Random random = new Random(1);
+        List<Command> reads = List.of(
+                command("zrange", "k", 0, -1), command("zrevrange", "k", 0, 9), command("zscan", "k", 0, "count", 200));
+        for (int first = 0; first < 3_000; first += 100) {
+            run(scored(first, first + 100, _ -> random.nextInt(1_000_000), number -> "m" + number));
+            run(command("zremrangebyrank", "k", 0, -101));
+        }
+        c.pass(2 * SimulatedCluster.SECOND);
+        reads.forEach(this::run);
+        passed = 0;
+
+        for (int number = 3_000; number < 3_020; number++) {
+            run(command("zadd", "k", random.nextInt(1_000_000), "m" + number));
+            assertThat(run(command("zremrangebyrank", "k", 0, -101))).isEqualTo(Reply.of(1));
+            reads.forEach(this::run);
+        }
+
+        assertThat(passed).isLessThan(20);
+    }
+
+    @Test
+    void aSetWhoseMembersComeAndGoPassesTheRemovedOnesOnce() {
+        run(add("k", 0, 100));
+        for (int first = 100; first < 3_000; first += 100) {
+            run(add("k", first, first + 100));
+            run(command("srem", "k", IntStream.range(first - 100, first).boxed().toArray()));
+        }
+        c.pass(2 * SimulatedCluster.SECOND);
+        run(command("smembers", "k"));
+        passed = 0;
+
+        assertThat(wordsIn(run(command("smembers", "k")))).isEqualTo(100);
+        run(command("spop", "k"));
+        assertThat(wordsIn(run(command("smembers", "k")))).isEqualTo(99);
+        assertThat(passed).isZero();
+    }
 
     @Test
     void aSetThatIsFilledAgainIsReadWithoutPassingItsDeletedRows() {
@@ -112,6 +201,13 @@ class BoundedCommandsTest {
         return command("sadd", key, IntStream.range(from, to).boxed().toArray());
     }
 
+    private static Command scored(int from, int to, IntUnaryOperator score, IntFunction<String> member) {
+        Stream<Object> words = IntStream.range(from, to)
+                .boxed()
+                .flatMap(number -> Stream.of(score.applyAsInt(number), member.apply(number)));
+        return command("zadd", "k", words.toArray());
+    }
+
     private static Command command(String verb, String key, Object... words) {
         return Command.of(
                 verb,
@@ -127,6 +223,8 @@ class BoundedCommandsTest {
 
     private final class CountingEngine extends ForwardingEngine {
 
+        private final TreeSet<Bytes> deleted = new TreeSet<>();
+
         CountingEngine(Engine engine) {
             super(engine);
         }
@@ -134,6 +232,20 @@ class BoundedCommandsTest {
         @Override
         public void write(Batch batch, boolean sync) {
             largestBatchBytes = Math.max(largestBatchBytes, batch.sizeBytes());
+            batch.applyTo(new Changes() {
+                @Override
+                public void put(byte[] key, byte[] value) {
+                    deleted.remove(Bytes.wrap(key));
+                }
+
+                @Override
+                public void delete(byte[] key) {
+                    deleted.add(Bytes.wrap(key));
+                }
+
+                @Override
+                public void deleteRange(byte[] from, byte[] to) {}
+            });
             super.write(batch, sync);
         }
 
@@ -141,20 +253,30 @@ class BoundedCommandsTest {
         public Cursor scan(byte[] from, byte[] to) {
             Cursor cursor = super.scan(from, to);
             return new Cursor() {
+                private byte[] at = from;
+
+                private boolean moved(byte[] start, boolean isFound, byte[] end) {
+                    at = isFound ? cursor.key() : end;
+                    List<Bytes> way =
+                            Stream.of(start, at).map(Bytes::wrap).sorted().toList();
+                    passed += deleted.subSet(way.getFirst(), way.getLast()).size();
+                    return isFound;
+                }
+
                 @Override
                 public boolean next() {
                     steps++;
-                    return cursor.next();
+                    return moved(at, cursor.next(), to);
                 }
 
                 @Override
                 public boolean seek(byte[] key) {
-                    return cursor.seek(key);
+                    return moved(key, cursor.seek(key), to);
                 }
 
                 @Override
                 public boolean seekBefore(byte[] key) {
-                    return cursor.seekBefore(key);
+                    return moved(key, cursor.seekBefore(key), from);
                 }
 
                 @Override

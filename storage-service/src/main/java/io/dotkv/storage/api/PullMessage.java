@@ -59,6 +59,11 @@ public sealed interface PullMessage {
                 List<IdentifiedWrite> names) {
             this(partition, answer, deltas, whole, base, names, List.of());
         }
+
+        /** A part of this message, which its sender could have sent as well. */
+        public Rows with(List<Delta> some, Optional<KeyRange> range) {
+            return new Rows(partition, answer, some, range, base, names);
+        }
     }
 
     /**
@@ -96,6 +101,16 @@ public sealed interface PullMessage {
      * @param covered what the sender covers of every key: a key that is not among the rows is absent under this context
      */
     record KeyRange(Bytes after, Optional<Bytes> upTo, DotSet covered) {
+        /** The range up to and including one of its keys. */
+        public KeyRange upTo(Key last) {
+            return new KeyRange(after, Optional.of(last.bytes()), covered);
+        }
+
+        /** The range behind one of its keys. */
+        public KeyRange behind(Key last) {
+            return new KeyRange(last.bytes(), upTo, covered);
+        }
+
         /** Whether the key is in the range. */
         public boolean contains(Key key) {
             return key.bytes().compareTo(after) > 0

@@ -20,7 +20,7 @@ public record Refusal(Reason reason, long placement, String detail) {
         NOT_VOTING,
         /** A queue is full. */
         OVERLOADED,
-        /** The time for the request was over before it began. */
+        /** The time for the request was over before it began, or before all of a pulled message was taken. */
         EXPIRED,
         /** The row cannot be read: it fails its checksum. */
         DAMAGED,

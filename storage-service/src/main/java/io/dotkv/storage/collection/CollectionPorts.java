@@ -16,6 +16,12 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** The events of a clock that all of them have durably. */
         DotSet everywhere(DotSet clock);
 
+        /** The most of these events that one of them lacks. Those that have been silent for a while do not count. */
+        long mostLacked(DotSet events);
+
+        /** Whether a node is one of them, votes, and has not been silent for a while. */
+        boolean isAtWork(int node);
+
         /** Whether all are known to understand renewals and element rows. */
         boolean areUpgraded();
     }

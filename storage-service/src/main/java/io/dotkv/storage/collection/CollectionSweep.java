@@ -16,6 +16,7 @@ import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.Collections;
@@ -37,7 +38,11 @@ import java.util.function.Consumer;
  *   <li>A head without elements goes, and elements without a head get one.
  * </ol>
  *
- * <p>The node that wrote a leaf acts on it. The others begin a minute later, in case it is gone.
+ * <p>The node that wrote a leaf acts on it. The others begin a minute later, in case it is gone. They leave the
+ * rows to it for as long as it is at work, since their events would only repeat its own.
+ *
+ * <p>Peers get the events by pulls. While one lacks more of them than the log is sure to keep, the sweep takes only one
+ * step a second.
  */
 public final class CollectionSweep {
 
@@ -47,10 +52,23 @@ public final class CollectionSweep {
     private static final long AGAIN_MILLIS = 2_000;
     private static final long TAKE_OVER_MILLIS = 60_000;
 
+    private static final long SLOW_STEP_MILLIS = 1_000;
+
+    /** A step has no more events than the log retains, unless those are fewer than this. */
+    private static final int FEW_ROWS = 100;
+
+    /** The engine still passes rows that are gone. A step passes about so many times its limit, or twice that. */
+    private static final int PASSED_PER_ROW = 4;
+
     /** A larger row counts as several, because a batch holds its rows in memory. */
     private static final int ROW_BYTES = 4 << 10;
 
     private final CollectionPorts ports;
+
+    /** The events by which it has deleted rows, as far as the log has them. */
+    private DotSet issued = DotSet.EMPTY;
+
+    private long steppedMillis;
 
     /**
      * @param nowMillis the own wall time
@@ -83,8 +101,8 @@ public final class CollectionSweep {
             return expire(index, control, turn);
         }
         List<Leaf> marks = LargeCollections.clearMarks(control);
-        if (index.sweptUpTo() != null && (marks.isEmpty() || isDue(marks, turn))) {
-            return new Progress(delete(index, turn), soonMillis);
+        if (index.sweptUpTo() != null && (marks.isEmpty() || mayDelete(marks, turn))) {
+            return new Progress(waitsForPeers(turn) ? 0 : delete(index, turn), soonMillis);
         }
         boolean areMarksDone = finishMarks(index, control, turn);
         boolean isHeadRight = mendHead(index, control, markMillis == AT_ONCE, turn);
@@ -100,12 +118,26 @@ public final class CollectionSweep {
         return new Progress(0, turn.nowMillis + AGAIN_MILLIS);
     }
 
+    private boolean mayDelete(List<Leaf> marks, Turn turn) {
+        int writer = Collections.min(marks, Leaf.NEWEST_FIRST).dot().actor().node();
+        return isDue(marks, turn) && !ports.peers().isAtWork(writer);
+    }
+
+    private boolean waitsForPeers(Turn turn) {
+        EventLog log = ports.rows().log();
+        issued = log.recorded(issued);
+        return Math.abs(turn.nowMillis - steppedMillis) < SLOW_STEP_MILLIS
+                && ports.peers().mostLacked(issued) > log.sweepWindow();
+    }
+
     private int delete(ElementIndex index, Turn turn) {
         SequencedMap<Key, Row> found = new LinkedHashMap<>();
         Bytes last = Objects.requireNonNull(index.sweptUpTo());
         long spent = 0;
-        try (Overlay.Walk walk = index.walkRows(Range.above(last))) {
-            while (spent < turn.limit && walk.hasNext()) {
+        long limit = Math.min(turn.limit, Math.max(FEW_ROWS, ports.rows().log().retention()));
+        Bytes end = index.digestAfter(last, PASSED_PER_ROW * limit);
+        try (Overlay.Walk walk = index.walkRows(Range.above(last), end)) {
+            while (spent < limit && walk.hasNext()) {
                 Overlay.Entry entry = walk.next();
                 last = index.keys().digestIn(ElementIndex.keyOf(entry));
                 spent += 1 + entry.value().length() / ROW_BYTES;
@@ -115,17 +147,20 @@ public final class CollectionSweep {
                     turn.onDamage.accept(e.key());
                 }
             }
-            last = walk.hasNext() ? last : null;
+            last = walk.hasNext() ? last : end;
         }
+        DotSet before = ports.rows().clock();
         for (Map.Entry<Key, Row> each : found.sequencedEntrySet()) {
             List<Leaf> kept = index.undeleted(each.getValue());
             if (kept.size() < each.getValue().leaves().size()) {
                 ports.rows().rewrite(turn.own, each.getKey(), each.getValue(), kept);
             }
         }
+        issued = issued.union(ports.rows().clock().minus(before));
+        steppedMillis = turn.nowMillis;
         index.sweptUpTo(last);
         ports.indexes().touched(index);
-        return (int) spent;
+        return (int) (last == null ? spent : Math.max(spent, turn.limit));
     }
 
     /** Returns whether the control row has no marks. */

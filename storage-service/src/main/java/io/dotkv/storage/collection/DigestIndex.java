@@ -11,9 +11,10 @@ final class DigestIndex {
     private static final byte[] PRESENT = {};
 
     private final Bytes prefix;
-    private final Overlay entries = new Overlay();
+    private final Overlay entries;
 
-    DigestIndex(byte[] prefix) {
+    DigestIndex(byte[] prefix, IndexHeader header, KnownGaps gaps) {
+        this.entries = new Overlay(gaps, prefix, () -> header.size);
         this.prefix = Bytes.wrap(prefix);
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -14,6 +15,7 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -39,19 +41,20 @@ final class ElementIndex {
     private final IndexHeader header;
     private final OrderIndex order;
     private final DigestIndex digests;
-    private final Overlay rows = new Overlay();
+    private final Overlay rows;
 
     /** Inline leaves whose elements are known to have no row as well. */
     private DotSet onlyInline = DotSet.EMPTY;
 
-    ElementIndex(ElementRows keys, IndexHeader header, Engine engine, EngineKeys places) {
+    ElementIndex(ElementRows keys, IndexHeader header, Engine engine, EngineKeys places, KnownGaps gaps) {
         this.keys = keys;
         this.control = keys.control();
         this.header = header;
         this.engine = engine;
         this.places = places;
-        this.order = new OrderIndex(places.elementOrder(control), header);
-        this.digests = new DigestIndex(places.elementDigests(control));
+        this.order = new OrderIndex(places.elementOrder(control), header, gaps);
+        this.digests = new DigestIndex(places.elementDigests(control), header, gaps);
+        this.rows = new Overlay(gaps, places.row(control), () -> header.rows);
     }
 
     ElementRows keys() {
@@ -116,9 +119,30 @@ final class ElementIndex {
                         .toList();
     }
 
+    /** Whether an element row has a leaf that a mark covers. */
+    boolean hasDeleted(Row row) {
+        return undeleted(row).size() < row.leaves().size();
+    }
+
+    /**
+     * Where a walk from a digest on has passed about so many deleted rows, whether they are still there or not; null
+     * for the end. Digests are spread evenly.
+     */
+    @Nullable
+    Bytes digestAfter(Bytes from, long deletedRows) {
+        long start = Longs.fromByteArray(Arrays.copyOf(from.array(), Long.BYTES));
+        long width = Long.divideUnsigned(-1, Math.max(1, header.mostDeleted / deletedRows));
+        boolean isLast = Long.compareUnsigned(width, ~start) >= 0;
+        return isLast ? null : Bytes.wrap(Longs.toByteArray(start + width));
+    }
+
     /** @param before null if it is not known */
     void changed(Key key, @Nullable Row before, Row after) {
-        rows.put(places.row(key), STAGED);
+        if (after.leaves().isEmpty()) {
+            rows.delete(places.row(key));
+        } else {
+            rows.put(places.row(key), STAGED);
+        }
         Bytes digest = keys.digestIn(key);
         if (before == null) {
             recount();
@@ -213,11 +237,17 @@ final class ElementIndex {
         }
     }
 
-    /** The element rows from a digest on, also those without leaves. */
+    /** The element rows from a digest on. Some of those without leaves may be among them. */
     Overlay.Walk walkRows(Bytes from) {
+        return walkRows(from, null);
+    }
+
+    /** The same to before a digest; null for the end. */
+    Overlay.Walk walkRows(Bytes from, @Nullable Bytes to) {
         Bytes prefix = control.bytes();
         byte[] start = places.row(prefix.concat(from.isEmpty() ? Range.above(from) : from));
-        return rows.walk(engine, start, places.row(OrderIndex.successor(prefix)), false);
+        return rows.walk(
+                engine, start, places.row(to == null ? OrderIndex.successor(prefix) : prefix.concat(to)), false);
     }
 
     static Key keyOf(Overlay.Entry row) {

@@ -31,6 +31,7 @@ public final class ElementIndexes implements Staging.Listener {
     private final RowWriter rows;
     private final Engine engine;
     private final EngineKeys places;
+    private final KnownGaps gaps = new KnownGaps();
 
     /** Those of the present batch, and a few that were used last. */
     private final LinkedHashMap<ElementRows, ElementIndex> open = new LinkedHashMap<>(8, 0.75f, true);
@@ -49,6 +50,15 @@ public final class ElementIndexes implements Staging.Listener {
         this.places = places;
     }
 
+    /** Sets how much memory it may use to walk around removed elements. */
+    public void limitGaps(long bytes) {
+        gaps.limit(bytes);
+    }
+
+    public boolean hasGaps() {
+        return !gaps.isEmpty();
+    }
+
     /** The index of a collection. It stays valid until {@link #trim}. */
     ElementIndex of(ElementRows collection) {
         ElementIndex index = open.get(collection);
@@ -64,7 +74,7 @@ public final class ElementIndexes implements Staging.Listener {
         try {
             byte[] stored = engine.get(places.elementIndex(collection.control()));
             if (stored != null) {
-                return new ElementIndex(collection, IndexHeader.decode(stored), engine, places);
+                return new ElementIndex(collection, IndexHeader.decode(stored), engine, places, gaps);
             }
         } catch (MalformedException | DamagedDataException e) {
             header.countedUpTo = Bytes.EMPTY;
@@ -74,7 +84,7 @@ public final class ElementIndexes implements Staging.Listener {
         } catch (DamagedRowException e) {
             // No command runs until the row is mended, and that brings its marks here.
         }
-        ElementIndex index = new ElementIndex(collection, header, engine, places);
+        ElementIndex index = new ElementIndex(collection, header, engine, places, gaps);
         if (!index.isCounted()) {
             index.recount();
             changed.add(index);
@@ -105,6 +115,9 @@ public final class ElementIndexes implements Staging.Listener {
             mark(due, index, !marks.isEmpty());
         } else {
             index.changed(key, before, after);
+            if (before != null && index.hasDeleted(before) && !index.hasDeleted(after)) {
+                rows.log().swept();
+            }
         }
         changed.add(index);
         mark(doubted, index, wasEmpty != (index.size() == 0));

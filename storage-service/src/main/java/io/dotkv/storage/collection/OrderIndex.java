@@ -18,12 +18,16 @@ final class OrderIndex {
     /** A command walks so far for a rank. Then it is refused for a moment, so that the shard can do other work. */
     private static final int MAX_STEPS = 250_000;
 
+    /** A longer entry counts as several steps. */
+    private static final int STEP_BYTES = 256;
+
     private final Bytes prefix;
     private final IndexHeader header;
-    private final Overlay entries = new Overlay();
+    private final Overlay entries;
     private final RankSamples samples = new RankSamples();
 
-    OrderIndex(byte[] prefix, IndexHeader header) {
+    OrderIndex(byte[] prefix, IndexHeader header, KnownGaps gaps) {
+        this.entries = new Overlay(gaps, prefix, () -> header.size);
         this.prefix = Bytes.wrap(prefix);
         this.header = header;
     }
@@ -80,19 +84,22 @@ final class OrderIndex {
     private RankSamples.Sample advance(View view, RankSamples.Sample from, @Nullable Bytes toOrder, long toRank) {
         long rank = from.rank();
         long steps = 0;
+        Overlay.Entry previous = null;
         try (Overlay.Walk walk = walk(view, new Range(from.order(), toOrder), false)) {
-            for (; walk.hasNext(); rank++, steps++) {
+            for (; walk.hasNext(); rank++) {
                 Overlay.Entry entry = walk.next();
                 if (rank == toRank) {
                     return new RankSamples.Sample(orderOf(entry), rank);
                 }
-                if (steps > 0 && steps % RankSamples.DISTANCE == 0) {
-                    samples.add(new RankSamples.Sample(orderOf(entry), rank));
+                if (previous != null && (rank - from.rank()) % RankSamples.DISTANCE == 0) {
+                    samples.add(new RankSamples.Sample(between(orderOf(previous), orderOf(entry)), rank));
                     if (steps >= MAX_STEPS && samples.before(rank).rank() == rank) {
                         throw new NotServedException(
                                 Refusal.Reason.OVERLOADED, "the ranks of the key are being counted");
                     }
                 }
+                steps += 1 + entry.key().length() / STEP_BYTES;
+                previous = entry;
             }
         }
         return new RankSamples.Sample(Bytes.EMPTY, rank);
@@ -126,6 +133,11 @@ final class OrderIndex {
 
     private boolean endsAtHigh(Range range) {
         return range.to() == null || (header.high != null && range.to().compareTo(header.high) >= 0);
+    }
+
+    /** The shortest bound above an order and not above a higher one. */
+    private static Bytes between(Bytes lower, Bytes higher) {
+        return cut(higher, Arrays.mismatch(lower.array(), higher.array()) + 1);
     }
 
     /** A short bound above an order, if there is one. */

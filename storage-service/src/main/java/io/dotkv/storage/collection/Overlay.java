@@ -4,6 +4,7 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Range;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
@@ -13,27 +14,48 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of a range of engine keys that are not written yet, and walks that show them. */
+/**
+ * Changes of a range of engine keys that are not written yet, and walks that show them. All changes of the range pass
+ * here, which keeps its {@link KnownGaps} true.
+ */
 final class Overlay {
 
     /** A key, and its value if the engine has it. */
     record Entry(Bytes key, Bytes value, boolean isStaged) {}
 
     private final TreeMap<Bytes, Optional<byte[]>> staged = new TreeMap<>();
+    private final KnownGaps gaps;
+    private final int range;
+    private final LongSupplier size;
     private boolean hidesStored;
 
+    /**
+     * @param prefix of the keys of the range
+     * @param size how many entries it has
+     */
+    Overlay(KnownGaps gaps, byte[] prefix, LongSupplier size) {
+        this.gaps = gaps;
+        this.range = Arrays.hashCode(prefix);
+        this.size = size;
+    }
+
     void put(byte[] key, byte[] value) {
+        gaps.filled(Bytes.wrap(key));
         staged.put(Bytes.wrap(key), Optional.of(value));
     }
 
     void delete(byte[] key) {
+        gaps.removed(range, 1);
+        gaps.emptied(Bytes.wrap(key));
         staged.put(Bytes.wrap(key), Optional.empty());
     }
 
     /** Deletes the whole range. */
     void wipe() {
+        gaps.removed(range, size.getAsLong());
         staged.clear();
         hidesStored = true;
     }
@@ -55,17 +77,119 @@ final class Overlay {
 
     /** The entries from a key to before another. Nothing may be staged here until the walk is closed. */
     Walk walk(View view, byte[] from, byte[] to, boolean isReverse) {
-        Bytes start = Bytes.wrap(from);
-        Bytes end = Arrays.compareUnsigned(from, to) < 0 ? Bytes.wrap(to) : start;
-        NavigableMap<Bytes, Optional<byte[]>> within = staged.subMap(start, true, end, false);
-        return new Walk(
-                view.scan(from, hidesStored ? from : end.array()),
+        return new Walk(view, Bytes.wrap(from), Bytes.wrap(to), isReverse);
+    }
+
+    private Scan scan(View view, Bytes from, Bytes to, boolean isReverse) {
+        NavigableMap<Bytes, Optional<byte[]>> within = staged.subMap(from, true, to, false);
+        return new Scan(
+                view.scan(from.array(), (hidesStored ? from : to).array()),
                 (isReverse ? within.descendingMap() : within).entrySet().iterator(),
-                isReverse ? end : null);
+                isReverse ? to : null);
+    }
+
+    private @Nullable Entry get(View view, Bytes key) {
+        Optional<byte[]> change = staged.get(key);
+        byte[] value = change != null ? change.orElse(null) : hidesStored ? null : view.get(key.array());
+        return value == null ? null : new Entry(key, Bytes.wrap(value), change != null);
+    }
+
+    /**
+     * Jumps over the known gaps, and scans between them. It gets the key behind a gap without a cursor, because a seek
+     * passes deleted keys too.
+     */
+    final class Walk extends AbstractIterator<Entry> implements AutoCloseable {
+
+        private final View view;
+        private final boolean isReverse;
+        private int toLearn = gaps.worthLearning(range, size.getAsLong());
+
+        /** What is still to be walked. */
+        private Bytes from;
+
+        private Bytes to;
+        private @Nullable Scan scan;
+        private Bytes scanEnd = Bytes.EMPTY;
+
+        private Walk(View view, Bytes from, Bytes to, boolean isReverse) {
+            this.view = view;
+            this.from = from;
+            this.to = to;
+            this.isReverse = isReverse;
+        }
+
+        @Override
+        protected @Nullable Entry computeNext() {
+            while (from.compareTo(to) < 0) {
+                Entry found = scan != null ? step(scan) : isReverse ? jumpDown() : jumpUp();
+                if (found != null) {
+                    moveTo(isReverse ? found.key : Range.above(found.key));
+                    return found;
+                }
+            }
+            return endOfData();
+        }
+
+        private @Nullable Entry step(Scan open) {
+            Entry found = open.hasNext() ? open.next() : null;
+            if (toLearn > 0) {
+                toLearn--;
+                Bytes reached = found == null ? scanEnd : isReverse ? Range.above(found.key) : found.key;
+                gaps.learn(isReverse ? reached : from, isReverse ? to : reached);
+            }
+            if (found == null) {
+                moveTo(scanEnd);
+                close();
+            }
+            return found;
+        }
+
+        /** Jumps over a gap to the entry behind it, if that is there, or else begins a scan up to the next gap. */
+        private @Nullable Entry jumpUp() {
+            KnownGaps.Gap gap = gaps.atOrAbove(from);
+            if (gap == null || gap.from().compareTo(from) > 0) {
+                scanEnd = gap == null || gap.from().compareTo(to) > 0 ? to : gap.from();
+                scan = scan(view, from, scanEnd, false);
+                return null;
+            }
+            gaps.used(gap);
+            from = gap.to();
+            return from.compareTo(to) < 0 ? get(view, from) : null;
+        }
+
+        private @Nullable Entry jumpDown() {
+            KnownGaps.Gap gap = gaps.below(to);
+            if (gap == null || gap.to().compareTo(to) < 0) {
+                scanEnd = gap == null || gap.to().compareTo(from) < 0 ? from : gap.to();
+                scan = scan(view, scanEnd, to, true);
+                return null;
+            }
+            gaps.used(gap);
+            to = gap.from();
+            // Only a bound that ends with a zero has a key directly below it.
+            boolean isAboveKey = from.compareTo(to) < 0 && to.array()[to.length() - 1] == 0;
+            return isAboveKey ? get(view, Bytes.wrap(Arrays.copyOf(to.array(), to.length() - 1))) : null;
+        }
+
+        private void moveTo(Bytes bound) {
+            if (isReverse) {
+                to = bound;
+            } else {
+                from = bound;
+            }
+        }
+
+        @Override
+        public void close() {
+            if (scan != null) {
+                scan.close();
+                scan = null;
+            }
+        }
     }
 
     /** Merges the stored and the staged entries. */
-    static final class Walk extends AbstractIterator<Entry> implements AutoCloseable {
+    private static final class Scan extends AbstractIterator<Entry> implements AutoCloseable {
 
         private final Cursor cursor;
         private final PeekingIterator<Map.Entry<Bytes, Optional<byte[]>>> staged;
@@ -74,7 +198,7 @@ final class Overlay {
         private boolean isTaken = true;
 
         /** @param end where a descending walk begins; null for an ascending one */
-        private Walk(Cursor cursor, Iterator<Map.Entry<Bytes, Optional<byte[]>>> staged, @Nullable Bytes end) {
+        private Scan(Cursor cursor, Iterator<Map.Entry<Bytes, Optional<byte[]>>> staged, @Nullable Bytes end) {
             this.cursor = cursor;
             this.staged = Iterators.peekingIterator(staged);
             this.direction = end == null ? 1 : -1;

@@ -42,6 +42,9 @@ final class StoredCollection {
     /** The digests of the inline elements that also have a row. */
     private final Set<Bytes> inBoth = new HashSet<>();
 
+    /** The orders that the index has for those rows. */
+    private final List<Bytes> hiddenOrders = new ArrayList<>(0);
+
     private @Nullable SequencedMap<Bytes, List<Leaf>> named;
 
     /** @param inline the live leaves of the kind in the row of the key */
@@ -114,13 +117,15 @@ final class StoredCollection {
     /** The index, if ranks follow from it and the inline elements. */
     private @Nullable ElementIndex ranked() {
         inlineElements();
-        return large != null && kind.isOrdered() && inBoth.isEmpty() ? large.index() : null;
+        return large != null && kind.isOrdered() ? large.index() : null;
     }
 
+    /** How many more elements a range has than the index counts there. */
     private long inlineWithin(Range range) {
         return found(Element::order)
-                .filter(each -> range.contains(each.place()))
-                .count();
+                        .filter(each -> range.contains(each.place()))
+                        .count()
+                - hiddenOrders.stream().filter(range::contains).count();
     }
 
     private Iterator<LargeCollection.Found> walk(Range range, boolean isReverse) {
@@ -171,7 +176,9 @@ final class StoredCollection {
             return;
         }
         for (Map.Entry<Bytes, List<Leaf>> element : elements.sequencedEntrySet()) {
-            if (element.getValue().addAll(rows.leaves(element.getKey()))) {
+            List<Leaf> inRow = rows.leaves(element.getKey());
+            if (element.getValue().addAll(inRow)) {
+                hiddenOrders.add(ElementLeaves.element(kind, inRow).order());
                 inBoth.add(Element.digestOf(element.getKey()));
             }
         }

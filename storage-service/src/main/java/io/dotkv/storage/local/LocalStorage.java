@@ -110,7 +110,7 @@ public final class LocalStorage implements Storage {
                 opener,
                 shards,
                 loss);
-        this.writes = new ReplicaWrites(quarantine);
+        this.writes = new ReplicaWrites(quarantine, environment.clock());
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());

@@ -2,6 +2,7 @@ package io.dotkv.storage.local;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +31,14 @@ final class ReplicaWrites {
     /** About what a message of a pull holds besides its deltas. */
     private static final long MESSAGE_BYTES = 1000;
 
-    private final Quarantine quarantine;
+    /** A call ends before its caller gives up. If that sends the message again, it continues where it ended. */
+    private static final long MESSAGE_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    ReplicaWrites(Quarantine quarantine) {
+    private final Quarantine quarantine;
+    private final Clock clock;
+
+    ReplicaWrites(Quarantine quarantine, Clock clock) {
+        this.clock = clock;
         this.quarantine = quarantine;
     }
 
@@ -60,18 +67,55 @@ final class ReplicaWrites {
         return Outcome.done(found.replica());
     }
 
+    /** Takes a message in as many tasks as it needs, one after the other, so that writes get their turns between. */
     CompletionStage<Outcome<Integer>> absorb(StorageState state, PullMessage message) {
-        List<Delta> deltas = message instanceof PullMessage.Rows rows ? rows.deltas() : List.of();
-        long size =
-                MESSAGE_BYTES + deltas.stream().mapToLong(Delta::weightBytes).sum();
-        boolean isCopied = message instanceof PullMessage.Rows;
-        return submit(state.find(message.partition()), Shard::submit, size, isCopied, found -> {
-            if (namesOwnFuture(message, found)) {
-                return Outcome.refused(state.ownEventsFromNowhere());
+        Absorption absorption = new Absorption(state);
+        absorption.take(message);
+        return absorption.answer;
+    }
+
+    /** One message on its way into a replica. Each step begins when the one before it has ended. */
+    private final class Absorption {
+        private final StorageState state;
+        private final long beganNanos = clock.monotonicNanos();
+        private final CompletableFuture<Outcome<Integer>> answer = new CompletableFuture<>();
+        private Outcome<Integer> soFar = Outcome.done(0);
+        private PullMessage.@Nullable Rows rest;
+
+        Absorption(StorageState state) {
+            this.state = state;
+        }
+
+        void take(PullMessage message) {
+            List<Delta> deltas = message instanceof PullMessage.Rows rows ? rows.deltas() : List.of();
+            long size = MESSAGE_BYTES
+                    + deltas.stream().mapToLong(Delta::weightBytes).sum();
+            boolean isCopied = message instanceof PullMessage.Rows;
+            rest = null;
+            Change<Integer> change = found -> {
+                if (namesOwnFuture(message, found)) {
+                    return Outcome.refused(state.ownEventsFromNowhere());
+                }
+                deltas.forEach(found.shard()::observe);
+                return Outcome.done(found.replica().replicatedWrites().absorb(message, later -> rest = later));
+            };
+            var _ = submit(state.find(message.partition()), Shard::submit, size, isCopied, change)
+                    .thenAccept(this::taken);
+        }
+
+        private void taken(Outcome<Integer> part) {
+            if (soFar instanceof Outcome.Done<Integer>(Integer before)) {
+                soFar = part.map(news -> before + news);
             }
-            deltas.forEach(found.shard()::observe);
-            return Outcome.done(found.replica().replicatedWrites().absorb(message));
-        });
+            if (rest == null) {
+                answer.complete(soFar);
+            } else if (clock.monotonicNanos() - beganNanos > MESSAGE_NANOS) {
+                answer.complete(Outcome.refused(state.refuseHere(
+                        Refusal.Reason.EXPIRED, "the message deletes so many rows that it is only partly taken")));
+            } else {
+                take(rest);
+            }
+        }
     }
 
     /** Whether a message names events of this very process that it never issued: it was made up, or is of another's. */

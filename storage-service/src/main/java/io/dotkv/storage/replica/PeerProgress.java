@@ -38,6 +38,9 @@ public final class PeerProgress implements CollectionPorts.Peers {
     /** What has been here for so long and is not there is missing, and not on its way. */
     private static final long ON_ITS_WAY_NANOS = 2_000_000_000L;
 
+    /** A peer that has not pulled for three usual intervals is taken to be away. */
+    private static final long SILENT_NANOS = 30_000_000_000L;
+
     private static final int SAMPLES = 20;
 
     private final Deque<Sample> newestFirst = new ArrayDeque<>();
@@ -214,6 +217,28 @@ public final class PeerProgress implements CollectionPorts.Peers {
     @Override
     public DotSet everywhere(DotSet clock) {
         return confirmed(clock).union(clock.wholeBoots());
+    }
+
+    @Override
+    public synchronized long mostLacked(DotSet events) {
+        return peers.values().stream()
+                .filter(peer -> isRecent(peer.reportedNanos))
+                .mapToLong(peer -> events.minus(peer.reported.clock()).size())
+                .max()
+                .orElse(0);
+    }
+
+    /** After a start, a peer has some time for its first report. */
+    @Override
+    public synchronized boolean isAtWork(int node) {
+        Peer peer = peers.get(node);
+        return peer == null
+                ? others.contains(node) && isRecent(beganNanos)
+                : peer.reported.voting() && isRecent(peer.reportedNanos);
+    }
+
+    private boolean isRecent(long nanos) {
+        return newestFirst.isEmpty() || newestFirst.getFirst().nanos() - nanos < SILENT_NANOS;
     }
 
     /** Whether so many peers have these events that with the own replica they are a majority. */

@@ -73,6 +73,7 @@ public final class Replica {
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
+    private volatile long shareBytes;
     private boolean mustSync;
 
     /** The version of the agreed state in which this process got its boot; negative until then. */
@@ -100,7 +101,7 @@ public final class Replica {
         this.rows = new RowWriter(engine, store, log, retired, answers);
         ActorRetirement retirement = new ActorRetirement(partition, rows, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
-        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine);
+        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine, settings.rangeBytes());
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
         this.renewing = new RenewingPeers(engine, store.keys());
         PeerProgress peers = new PeerProgress(renewing);
@@ -252,7 +253,23 @@ public final class Replica {
      * the count is rounded up to a power of two. Any thread.
      */
     public void shareMemory(int replicas) {
-        rows.staging().summaries().limit(settings.summaryBytes() / IntMath.ceilingPowerOfTwo(replicas));
+        shareBytes = settings.summaryBytes() / IntMath.ceilingPowerOfTwo(replicas);
+        rows.staging().summaries().limit(shareBytes);
+    }
+
+    /** Whether it uses memory to walk around removed elements. */
+    public boolean hasGaps() {
+        return indexes.hasGaps();
+    }
+
+    /**
+     * Few replicas have collections with many removals. So half of the memory for gaps is for those that have some, and
+     * the other half lets each replica begin.
+     *
+     * @param shares how many replicas there are for each one with gaps
+     */
+    public void shareGapMemory(int shares) {
+        indexes.limitGaps(shareBytes / 2 * (hasGaps() ? shares : 1));
     }
 
     /** What happened with siblings here. Any thread. */

@@ -24,6 +24,7 @@ public final class ReplicaMaintenance {
     /** Records leave by ranges, and each range is a burden to the engine until it is compacted. */
     private static final int MANY_RECORDS = 1024;
 
+    private static final int MANY_RESIDUALS = 1000;
     private static final int QUIET_TURNS = 20;
 
     /** The log is kept for so long after a consumer has read it, up to its limit. */
@@ -71,8 +72,9 @@ public final class ReplicaMaintenance {
      * @return how many rows it looked at
      */
     public int strip(int limit) {
-        // The rows of a copy are stripped once, at its end.
-        boolean isCopying = !catchUp.isVoting() && rows.answers().resumePoint().isPresent();
+        // The rows of a copy are stripped once, at its end. So are those of any full answer, if they are many.
+        boolean isCopying = (!catchUp.isVoting() || rows.residualCount() > MANY_RESIDUALS)
+                && rows.answers().resumePoint().isPresent();
         return rows.staging().isEmpty() && !isCopying ? rows.strip(limit) : 0;
     }
 

@@ -13,11 +13,13 @@ import io.dotkv.storage.api.feed.Retention;
  *     KiB
  * @param history which keys have a history, and for how long
  * @param summaryBytes how much memory all replicas of a storage use to know rows without reading them. A row takes 29
- *     bytes and its key. Default 256 KiB; a node takes it from its memory plan
+ *     bytes and its key. They use up to as much again to walk around the removed elements of collections. Default 256
+ *     KiB; a node takes it from its memory plan
  */
 public record ReplicaSettings(
         KeyLimits keyLimits, long logRetention, int pullBytes, Retention history, long summaryBytes) {
     static final int PULL_BYTES = 64 << 10;
+    private static final long LEAST_RANGE_BYTES = 4 << 10;
     private static final long SUMMARY_BYTES = 256 << 10;
 
     /** With the usual size of messages. */
@@ -34,6 +36,11 @@ public record ReplicaSettings(
         if (logRetention < 0) {
             throw new IllegalArgumentException("the log keeps 0 events or more, not " + logRetention);
         }
+    }
+
+    /** How many bytes of own rows are compared with a range in one batch. The rows of a message fit twice. */
+    long rangeBytes() {
+        return Math.max(LEAST_RANGE_BYTES, 2L * pullBytes);
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {

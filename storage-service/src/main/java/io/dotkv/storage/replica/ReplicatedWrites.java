@@ -15,8 +15,10 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +34,17 @@ public final class ReplicatedWrites {
     private final PullTaker pulls;
     private final PartitionStore store;
     private final Engine engine;
+    private final long rangeBytes;
 
-    ReplicatedWrites(RowWriter rows, ActorRetirement retirement, PullTaker pulls, PartitionStore store, Engine engine) {
+    /** @param rangeBytes of how many bytes of own rows a range is joined in one batch */
+    ReplicatedWrites(
+            RowWriter rows,
+            ActorRetirement retirement,
+            PullTaker pulls,
+            PartitionStore store,
+            Engine engine,
+            long rangeBytes) {
+        this.rangeBytes = rangeBytes;
         this.rows = rows;
         this.retirement = retirement;
         this.pulls = pulls;
@@ -113,13 +124,15 @@ public final class ReplicatedWrites {
     }
 
     /**
-     * Stages one message of a pull; the number of events that were new.
+     * Stages one message of a pull, or its first part; the number of events that were new. The size of a message says
+     * nothing about the own rows that it deletes: an empty range can stand for millions.
      *
-     * @throws DamagedRowException when an own row is damaged; the rest of the message is staged
+     * @param later gets the rest of the message, if there is one, which is for another batch
+     * @throws DamagedRowException when an own row is damaged; the other rows of the part are staged
      */
-    public int absorb(PullMessage message) throws DamagedRowException {
+    public int absorb(PullMessage message, Consumer<PullMessage.Rows> later) throws DamagedRowException {
         return switch (message) {
-            case PullMessage.Rows pulled -> absorb(pulled);
+            case PullMessage.Rows pulled -> absorbRows(pulled, later);
             case PullMessage.End end -> {
                 int news = pulls.take(end);
                 rows.writeIds().ended(end, rows.clock());
@@ -129,19 +142,36 @@ public final class ReplicatedWrites {
         };
     }
 
-    private int absorb(PullMessage.Rows pulled) throws DamagedRowException {
+    private int absorbRows(PullMessage.Rows pulled, Consumer<PullMessage.Rows> later) throws DamagedRowException {
         rows.writeIds().begin(pulled, rows.clock());
         try {
-            return pulls.take(pulled, this::keysWithin);
+            return pulled.whole().isPresent() ? absorbRange(pulled, later) : pulls.takeRows(pulled, later);
         } finally {
             rows.writeIds().end();
         }
     }
 
-    private Set<Key> keysWithin(PullMessage.KeyRange range) {
-        Set<Key> keys = new TreeSet<>(store.keysWithin(engine, range));
-        rows.staging().keys().stream().filter(range::contains).forEach(keys::add);
-        return keys;
+    private int absorbRange(PullMessage.Rows pulled, Consumer<PullMessage.Rows> later) throws DamagedRowException {
+        PullMessage.KeyRange range = pulls.restOf(pulled);
+        PartitionStore.FirstKeys own = store.keysWithin(engine, range, rangeBytes);
+        PullMessage.Rows first = range.equals(pulled.whole().orElseThrow()) ? pulled : within(pulled, range);
+        if (!own.areAll()) {
+            later.accept(within(pulled, range.behind(own.keys().getLast())));
+            first = within(pulled, range.upTo(own.keys().getLast()));
+        }
+        Set<Key> present = new TreeSet<>(own.keys());
+        rows.staging().keys().stream()
+                .filter(first.whole().orElseThrow()::contains)
+                .forEach(present::add);
+        return pulls.takeRange(first, present);
+    }
+
+    private static PullMessage.Rows within(PullMessage.Rows pulled, PullMessage.KeyRange range) {
+        return pulled.with(
+                pulled.deltas().stream()
+                        .filter(delta -> range.contains(delta.key()))
+                        .toList(),
+                Optional.of(range));
     }
 
     /**

@@ -78,7 +78,9 @@ final class ShardMaintenance {
                     .strip(left);
         }
         from++;
+        int withGaps = (int) owned.stream().filter(Replica::hasGaps).count();
         for (Replica replica : owned) {
+            replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
             replica.maintenance().retire();
             replica.maintenance().settleDuplicates(clock.wallMillis());
             replica.maintenance().holdLog(clock.monotonicNanos());

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,25 @@ class ActorRetirementTest {
         assertThat(bob.asking().promises()).hasSize(1);
         bob.apply(late);
         assertThat(bob.values("box")).isEmpty();
+    }
+
+    @Test
+    void rowsThatOnlyWaitForTheEndOfAPullAreNotReadForIt() {
+        Peer cyd = new Peer(3, 2, 0);
+        bob.apply(ann.put("cart", "apples"));
+        IntStream.range(0, 500).forEach(key -> bob.apply(cyd.put("key" + key, "value")));
+        IntStream.range(0, 500).forEach(key -> cyd.delete("key" + key));
+        List<PullMessage> answer = cyd.checkpoint().answer(bob.asking());
+        answer.subList(0, answer.size() - 1).forEach(bob::absorb);
+        assertThat(bob.stored("key7").context().isEmpty()).isFalse();
+        ann.restart();
+        open(bob, former(bob));
+        long before = bob.model().reads();
+
+        commit(bob, former(bob));
+
+        assertThat(bob.clock().floorOf(1)).isEqualTo(2);
+        assertThat(bob.model().reads() - before).isLessThan(10);
     }
 
     /** Ann's first put has reached Bob by a repair, so without its name, and Ann has been restarted. */

@@ -18,6 +18,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.ExpiryIndex;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -155,6 +156,10 @@ final class CollectionModel {
                         .map(other -> other.peer.node())
                         .toList());
         hosts.stream().filter(other -> other != host).forEach(other -> report(other, host));
+        if (host.peer.node() > 1) {
+            // To this host the reports look old, so it takes the sweeps of the others over.
+            maintenance.peers().sample(host.peer.clock(), Duration.ofMinutes(1).toNanos());
+        }
     }
 
     private void report(Host from, Host to) {

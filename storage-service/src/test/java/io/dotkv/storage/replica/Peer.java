@@ -27,7 +27,9 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.simulated.CrashableEngine;
 import io.dotkv.storage.simulated.CrashingEngine;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -236,8 +238,12 @@ public final class Peer {
     }
 
     public int absorb(PullMessage message) {
-        int news = damageFree(() -> replica.replicatedWrites().absorb(message));
-        commit();
+        Deque<PullMessage> parts = new ArrayDeque<>(List.of(message));
+        int news = 0;
+        while (!parts.isEmpty()) {
+            news += damageFree(() -> replica.replicatedWrites().absorb(parts.remove(), parts::add));
+            commit();
+        }
         return news;
     }
 

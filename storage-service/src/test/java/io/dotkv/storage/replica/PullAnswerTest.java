@@ -36,6 +36,27 @@ class PullAnswerTest {
     private final Peer ben = new Peer(2);
 
     @Test
+    void aRangeThatDeletesManyRowsIsTakenInPartsAndARepetitionContinuesIt() {
+        Peer sender = new Peer(1, 2, 0);
+        Peer taker = new Peer(2);
+        IntStream.range(0, 1_000).forEach(key -> taker.apply(sender.put("key" + key, "v".repeat(300))));
+        IntStream.range(0, 1_000).forEach(key -> sender.delete("key" + key));
+        List<PullMessage> answer = sender.checkpoint().answer(taker.asking());
+        List<PullMessage> rests = new ArrayList<>();
+
+        for (int call = 0; call < 3; call++) {
+            Peer.damageFree(() -> taker.replica.replicatedWrites().absorb(answer.getFirst(), rests::add));
+            taker.write();
+        }
+        taker.absorb(answer.getLast());
+
+        assertThat(rests).hasSize(2).doesNotHaveDuplicates();
+        assertThat(taker.clock()).isEqualTo(sender.clock());
+        assertThat(IntStream.range(0, 1_000))
+                .allMatch(key -> taker.values("key" + key).isEmpty());
+    }
+
+    @Test
     void aReplicaThatMissesNothingIsToldSo() {
         ann.put("a", "1");
         ben.pull(ann);

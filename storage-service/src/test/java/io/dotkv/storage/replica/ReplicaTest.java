@@ -191,7 +191,7 @@ class ReplicaTest {
         ben.put("a", "3");
         ben.damage("a");
         List<PullMessage> messages = ann.batching(10_000).answer(ben.asking());
-        assertThatThrownBy(() -> ben.replica.replicatedWrites().absorb(messages.getFirst()))
+        assertThatThrownBy(() -> ben.replica.replicatedWrites().absorb(messages.getFirst(), _ -> {}))
                 .isInstanceOf(DamagedRowException.class);
         ben.write();
         assertThat(ben.values("b")).containsExactly("2");

@@ -147,7 +147,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 10;
     }
 
-    /** Of the heap: what replicas know of rows without reading them. */
+    /** Of the heap: what replicas know of rows without reading them, and as much again of removed elements. */
     public long rowSummaryBytes() {
         return heap / 32;
     }

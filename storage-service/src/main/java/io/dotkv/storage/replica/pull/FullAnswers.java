@@ -63,6 +63,17 @@ public final class FullAnswers {
         }
     }
 
+    /** What is left of a range whose first part was taken before. */
+    PullMessage.KeyRange restOf(long answer, PullMessage.KeyRange range) {
+        Taken taken = underWay.get(answer);
+        Optional<Bytes> last = taken == null ? Optional.empty() : taken.upTo;
+        return last.filter(_ -> !last.equals(range.upTo()))
+                .map(Key::new)
+                .filter(range::contains)
+                .map(range::behind)
+                .orElse(range);
+    }
+
     /** Whether every range of the answer has been taken. It is then over, one way or the other. */
     boolean tookAll(PullMessage.End end, DotSet clock) {
         Taken taken = underWay.remove(end.answer());

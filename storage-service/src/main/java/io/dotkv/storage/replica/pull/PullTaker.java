@@ -10,12 +10,16 @@ import io.dotkv.storage.replica.store.RetiredActors;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the messages of pulls to a replica. One thread. */
 public final class PullTaker {
+    /** A small message can delete large rows, and a batch holds those in memory. */
+    private static final long STAGED_BYTES = 4 << 20;
+
     private final Applier applier;
     private final EventLog log;
     private final CatchUp catchUp;
@@ -29,6 +33,9 @@ public final class PullTaker {
 
         /** Runs work that applies at most one delta for each key of a range, in which only these keys have a row. */
         void inRange(Set<Key> present, Runnable work);
+
+        /** Grows by the bytes of each row that is staged, as it was and as it will be. */
+        long stagedBytes();
     }
 
     public PullTaker(Applier applier, EventLog log, CatchUp catchUp, RetiredActors retired, FullAnswers answers) {
@@ -39,33 +46,52 @@ public final class PullTaker {
         this.answers = answers;
     }
 
+    /** The range of a message, without a first part that was taken when it came before. */
+    public PullMessage.KeyRange restOf(PullMessage.Rows rows) {
+        return answers.restOf(rows.answer(), rows.whole().orElseThrow());
+    }
+
     /**
-     * Stages rows, and for a full answer joins "absent there" into the other own rows of the range; the number of
-     * events that were new.
+     * Stages the rows of a range, and joins "absent there" into the other own rows in it; the number of events that
+     * were new.
      *
-     * @param ownKeys the keys of the own rows in a range
+     * @param present the keys of the own rows in the range
      * @throws DamagedRowException when an own row is damaged; the others are staged
      */
-    public int take(PullMessage.Rows rows, Function<PullMessage.KeyRange, Set<Key>> ownKeys)
-            throws DamagedRowException {
+    public int takeRange(PullMessage.Rows rows, Set<Key> present) throws DamagedRowException {
         Joining joining = new Joining();
         DotSet before = log.clock();
-        if (rows.whole().isPresent()) {
-            PullMessage.KeyRange range = rows.whole().get();
-            Set<Key> present = ownKeys.apply(range);
-            applier.inRange(present, () -> {
-                rows.deltas().forEach(joining::join);
-                joining.joinAbsence(present, range.covered());
-            });
-        } else {
+        PullMessage.KeyRange range = rows.whole().orElseThrow();
+        applier.inRange(present, () -> {
             rows.deltas().forEach(joining::join);
-        }
+            joining.joinAbsence(present, range.covered());
+        });
         int news = joining.finish();
         if (!joining.isRefused()) {
             // Else the answer has a gap here, and its end is not taken.
-            rows.whole().ifPresent(range -> answers.tookRange(rows.answer(), range, before, log.clock()));
+            answers.tookRange(rows.answer(), range, before, log.clock());
         }
         return news;
+    }
+
+    /**
+     * Stages the first rows of a message without a range; the number of events that were new.
+     *
+     * @param later gets the rest, if the rows that they replace are large
+     * @throws DamagedRowException when an own row is damaged; the others are staged
+     */
+    public int takeRows(PullMessage.Rows rows, Consumer<PullMessage.Rows> later) throws DamagedRowException {
+        Joining joining = new Joining();
+        List<Delta> deltas = rows.deltas();
+        long mostBytes = applier.stagedBytes() + STAGED_BYTES;
+        int taken = 0;
+        while (taken < deltas.size() && applier.stagedBytes() < mostBytes) {
+            joining.join(deltas.get(taken++));
+        }
+        if (taken < deltas.size()) {
+            later.accept(rows.with(deltas.subList(taken, deltas.size()), Optional.empty()));
+        }
+        return joining.finish();
     }
 
     /** Takes the end of an answer; the number of events that were new. */

@@ -11,7 +11,8 @@ import java.util.Collection;
  * The clock of a replica and its log: for each recent event, the key that it changed.
  *
  * <p>On disk the clock is the last checkpoint and the log records above it. A checkpoint also prunes: of each actor the
- * newest events stay in the log, and of those nothing that all replicas have confirmed.
+ * newest events stay in the log, and of those nothing that all replicas have confirmed. No write carries the events
+ * of a sweep to the other replicas, so the log grows for those.
  *
  * <p>Invariant: every event of the clock has a log record, is pruned, or is of a retired actor. One thread.
  */
@@ -21,7 +22,14 @@ public final class EventLog {
     /** A clock with many gaps is written less often, so that checkpoints cost at most this for each event. */
     private static final int CHECKPOINT_BYTES_PER_EVENT = 8;
 
+    /** For sweeps the log grows to so many times its retention. */
+    private static final int MOST_RETENTIONS = 32;
+
+    /** A sweep may be so many times the retention ahead of a peer. The rest is for other events, and a late report. */
+    private static final int AHEAD_RETENTIONS = 8;
+
     private final long retention;
+    private long extraRetention;
     private DotSet clock;
     private DotSet pruned;
     private DotSet recordsGone;
@@ -44,6 +52,21 @@ public final class EventLog {
     /** How many events the log has records of. */
     public long size() {
         return clock.size() - pruned.size();
+    }
+
+    /** A row of a deleted collection has gone. The log keeps its event, and one that comes between two such. */
+    public void swept() {
+        extraRetention = Math.min(extraRetention + 2, (MOST_RETENTIONS - 1) * retention);
+    }
+
+    /** How many of the newest events of each actor it keeps for a peer that lacks them, apart from sweeps. */
+    public long retention() {
+        return retention;
+    }
+
+    /** How many events of sweeps a peer may lack, and still find them here. */
+    public long sweepWindow() {
+        return AHEAD_RETENTIONS * retention;
     }
 
     /** Takes an event into the clock; false when it was there. A log record belongs to it, in the same batch. */
@@ -122,6 +145,7 @@ public final class EventLog {
         if (!checkpointDue && sinceCheckpoint < checkpointEvents) {
             return;
         }
+        extraRetention = Math.min(extraRetention, 2 * size());
         for (Actor actor : clock.actors()) {
             prune(batch, keys, actor);
         }
@@ -155,7 +179,7 @@ public final class EventLog {
     }
 
     private void prune(Engine.Batch batch, EngineKeys keys, Actor actor) {
-        long last = clock.highest(actor) - retention;
+        long last = clock.highest(actor) - retention - extraRetention;
         if (last < 1) {
             return;
         }

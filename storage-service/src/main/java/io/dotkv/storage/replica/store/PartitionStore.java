@@ -244,18 +244,28 @@ public final class PartitionStore {
         }
     }
 
-    /** The keys of the stored rows in a range. */
-    public List<Key> keysWithin(View view, PullMessage.KeyRange range) {
+    /**
+     * The first keys of a range.
+     *
+     * @param areAll whether the range has no others
+     */
+    public record FirstKeys(List<Key> keys, boolean areAll) {}
+
+    /** The keys of the first rows in a range, until these rows have so many bytes. */
+    public FirstKeys keysWithin(View view, PullMessage.KeyRange range, long bytes) {
         byte[] end = range.upTo().isEmpty()
                 ? keys.rowsEnd()
                 : next(keys.row(range.upTo().get()));
         List<Key> found = new ArrayList<>();
         try (Cursor rows = view.scan(next(keys.row(range.after())), end)) {
-            while (rows.next()) {
+            for (long left = bytes; rows.next(); left -= (long) rows.key().length + rows.value().length) {
+                if (left <= 0) {
+                    return new FirstKeys(found, false);
+                }
                 found.add(EngineKeys.keyOf(rows.key()));
             }
         }
-        return found;
+        return new FirstKeys(found, true);
     }
 
     /** The replica's id, or null when the partition was never held here. */

@@ -55,6 +55,10 @@ final class RecentWrites {
         allResiduals--;
     }
 
+    int residualCount() {
+        return allResiduals;
+    }
+
     /** Whether no row has a residual context. */
     boolean areNoResiduals() {
         return allResiduals == 0;

@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread.
  */
 public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
+    private static final int EMPTY_ROWS_PER_ROW = 10;
+
     private final Engine engine;
     private final PartitionStore store;
     private final EventLog log;
@@ -227,6 +229,11 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         }
     }
 
+    @Override
+    public long stagedBytes() {
+        return staging.newBytes();
+    }
+
     /** Whether none of the events of a delta that are new here is of a retired actor. */
     public boolean admits(Delta delta) {
         return retired.admits(delta, clock());
@@ -282,26 +289,56 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
-     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows. Skips damaged ones:
+     * Stages what the clock allows to be forgotten of residual contexts, for up to so many rows, or ten times as many
+     * that have no leaves: a pull leaves one of those for each element that a sweep has deleted. Skips damaged ones:
      * whoever reads them is told.
      *
-     * @return how many rows it looked at
+     * @return how many rows it looked at, at most the limit
      */
     public int strip(int limit) {
-        List<Key> keys = recent.areNoResiduals() ? List.of() : residuals.next(engine, clock().base(), limit);
-        for (Key key : keys) {
-            try {
-                Row row = store.row(engine, key);
-                staging.change(key, row, row.strip(clock()));
-            } catch (DamagedRowException e) {
-                // Its reader is told; here it must not hold up the others.
+        int looked = 0;
+        for (int turn = 0; turn < EMPTY_ROWS_PER_ROW && !recent.areNoResiduals(); turn++) {
+            List<Key> keys = residuals.next(engine, clock().base(), limit);
+            boolean areEmpty = true;
+            for (Key key : keys) {
+                areEmpty &= strip(key);
+            }
+            looked = Math.max(looked, keys.size());
+            if (!areEmpty || keys.size() < limit) {
+                break;
             }
         }
-        return keys.size();
+        return looked;
     }
 
-    /** The keys of the stored rows with a residual context that passes a test. Skips damaged ones. */
+    /** Returns whether the row has no leaves. */
+    private boolean strip(Key key) {
+        try {
+            Row row = store.row(engine, key);
+            staging.change(key, row, row.strip(clock()));
+            return row.leaves().isEmpty();
+        } catch (DamagedRowException e) {
+            // Its reader is told; here it must not hold up the others.
+            return false;
+        }
+    }
+
+    /** How many rows have a residual context. */
+    public int residualCount() {
+        return recent.residualCount();
+    }
+
+    /**
+     * The keys of the stored rows with a residual context that passes a test. Skips damaged ones. There can be millions
+     * during a pull, so they are read only if one of them may pass.
+     *
+     * @param test if a set passes it, so does each larger one
+     */
     public List<Key> residuals(Predicate<DotSet> test) {
+        DotSet named = staging.residualDots();
+        if (named != null && !test.test(named.union(clock()))) {
+            return List.of();
+        }
         List<Key> passing = new ArrayList<>();
         store.forEachResidual(engine, key -> {
             try {

@@ -37,6 +37,7 @@ public final class Staging {
     private boolean hasGroups;
     private boolean hasResiduals;
     private long newBytes;
+    private @Nullable DotSet residualDots;
 
     private Listener listener = (_, _, _) -> {};
 
@@ -144,6 +145,7 @@ public final class Staging {
 
     private void put(Key key, RowChange change, boolean had, int valuesBefore) {
         if (changes.isEmpty()) {
+            residualDots = memory.areNoResiduals() ? DotSet.EMPTY : residualDots;
             changes = LinkedHashMap.newLinkedHashMap(2);
         }
         changes.put(key, change);
@@ -160,6 +162,10 @@ public final class Staging {
         } else if (had && !has) {
             memory.residualWent(key);
         }
+    }
+
+    long newBytes() {
+        return newBytes;
     }
 
     /** The bytes of the rows that were staged since this was last asked, as they were and as they will be. */
@@ -197,13 +203,23 @@ public final class Staging {
             return;
         }
         DotSet base = clock.base();
+        residualDots = residualDots == null ? null : residualDots.minus(base);
         changes.replaceAll((key, change) -> {
             Row stripped = change.after().strip(base);
             if (stripped.context().isEmpty() && !change.after().context().isEmpty()) {
                 memory.residualWent(key);
             }
+            if (residualDots != null && !residualDots.containsAll(stripped.context())) {
+                residualDots = residualDots.union(stripped.context());
+            }
             return change.to(stripped);
         });
+    }
+
+    /** With the clock it contains all stored residual contexts. Null while an earlier process may have left some. */
+    @Nullable
+    DotSet residualDots() {
+        return residualDots;
     }
 
     /** An answer holds a row until the batch is written. */

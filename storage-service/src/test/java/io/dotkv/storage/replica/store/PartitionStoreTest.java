@@ -99,7 +99,7 @@ class PartitionStoreTest {
                     ? Optional.empty()
                     : Optional.of(all.get(random.nextInt(all.size())).bytes());
             PullMessage.KeyRange range = new PullMessage.KeyRange(after, upTo, DotSet.EMPTY);
-            assertThat(store.keysWithin(engine, range))
+            assertThat(store.keysWithin(engine, range, Long.MAX_VALUE).keys())
                     .isEqualTo(all.stream().filter(range::contains).toList());
         });
     }

@@ -1,0 +1,171 @@
+package io.dotkv.storage.collection;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Range;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ranges of engine keys in the collections of one replica that are known to have no entry. An engine passes each
+ * deleted key until a compaction drops it, so a walk costs what was removed before. With these it pays that once.
+ *
+ * <p>Walks add gaps, and each change keeps them true. They are only in memory, and to forget one is always safe.
+ *
+ * <p>One thread.
+ */
+final class KnownGaps {
+
+    /** Gaps are learned in a range from so many removals on. */
+    private static final int MANY_REMOVALS = 64;
+
+    /** Up to this size, all gaps of a range are learned once it has had several removals for each entry. */
+    private static final int SMALL_SIZE = 2_048;
+
+    private static final int REMOVALS_PER_ENTRY = 4;
+
+    /** Otherwise a walk learns its first ones: pops and trims leave most deleted keys where walks begin. */
+    private static final int FIRST_GAPS = 16;
+
+    private static final int COUNTED_RANGES = 128;
+    private static final int GAP_BYTES = 160;
+    private static final long FIRST_BYTES = 4 << 10;
+    private static final long MOST_BYTES = 2 << 20;
+
+    /**
+     * @param from inclusive
+     * @param to exclusive
+     * @param used when a walk last had it, in a count of such uses
+     */
+    record Gap(Bytes from, Bytes to, long used) {
+
+        long sizeBytes() {
+            return (long) GAP_BYTES + from.length() + to.length();
+        }
+    }
+
+    private final TreeMap<Bytes, Gap> byStart = new TreeMap<>();
+
+    /** By the hash of the prefix of a range, for those that were used last. */
+    private final LinkedHashMap<Integer, Long> removals = new LinkedHashMap<>(0, 0.75f, true);
+
+    private long mostBytes = FIRST_BYTES;
+    private long bytes;
+    private long uses;
+
+    void limit(long limitBytes) {
+        mostBytes = Math.min(MOST_BYTES, limitBytes);
+        fit();
+    }
+
+    boolean isEmpty() {
+        return byStart.isEmpty();
+    }
+
+    /** How many gaps a walk is to learn in a range with so many entries. */
+    int worthLearning(int range, long size) {
+        long removed = removals.getOrDefault(range, 0L);
+        if (removed < MANY_REMOVALS) {
+            return 0;
+        }
+        return size <= SMALL_SIZE && removed >= REMOVALS_PER_ENTRY * size ? SMALL_SIZE + 1 : FIRST_GAPS;
+    }
+
+    /** So many entries of a range are gone. */
+    void removed(int range, long count) {
+        removals.merge(range, count, Long::sum);
+        if (removals.size() > COUNTED_RANGES) {
+            removals.pollFirstEntry();
+        }
+    }
+
+    /** The first gap with a key at or above this one. */
+    @Nullable
+    Gap atOrAbove(Bytes key) {
+        Gap last = gapOf(byStart.floorEntry(key));
+        return last != null && last.to.compareTo(key) > 0 ? last : gapOf(byStart.higherEntry(key));
+    }
+
+    /** The last gap with a key below this one. */
+    @Nullable
+    Gap below(Bytes key) {
+        return gapOf(byStart.lowerEntry(key));
+    }
+
+    /** A walk has jumped over it. */
+    void used(Gap gap) {
+        byStart.put(gap.from, new Gap(gap.from, gap.to, ++uses));
+    }
+
+    /** A walk has found nothing from a key to before another. */
+    void learn(Bytes from, Bytes to) {
+        if (from.compareTo(to) < 0) {
+            merge(from, to, ++uses);
+        }
+    }
+
+    /** A key has an entry now. */
+    void filled(Bytes key) {
+        Gap gap = gapOf(byStart.floorEntry(key));
+        if (gap != null && gap.to.compareTo(key) > 0) {
+            remove(gap);
+            add(new Gap(gap.from, key, gap.used));
+            add(new Gap(Range.above(key), gap.to, gap.used));
+        }
+    }
+
+    /** A key has no entry any more. The gaps beside it grow. */
+    void emptied(Bytes key) {
+        if (!byStart.isEmpty()) {
+            Bytes above = Range.above(key);
+            Gap last = gapOf(byStart.floorEntry(above));
+            if (last != null && last.to.compareTo(key) >= 0) {
+                merge(key, above, last.used);
+            }
+        }
+    }
+
+    private void merge(Bytes from, Bytes to, long used) {
+        Gap merged = new Gap(from, to, used);
+        for (Gap other = gapOf(byStart.floorEntry(to));
+                other != null && other.to.compareTo(from) >= 0;
+                other = below(other.from)) {
+            remove(other);
+            merged = new Gap(
+                    other.from.compareTo(merged.from) < 0 ? other.from : merged.from,
+                    other.to.compareTo(merged.to) > 0 ? other.to : merged.to,
+                    Math.max(merged.used, other.used));
+        }
+        add(merged);
+    }
+
+    private void add(Gap gap) {
+        if (gap.from.compareTo(gap.to) < 0) {
+            byStart.put(gap.from, gap);
+            bytes += gap.sizeBytes();
+        }
+        fit();
+    }
+
+    private void fit() {
+        while (bytes > mostBytes) {
+            forgetOlderHalf();
+        }
+    }
+
+    private void forgetOlderHalf() {
+        long[] ages = byStart.values().stream().mapToLong(Gap::used).sorted().toArray();
+        long median = ages[(ages.length - 1) / 2];
+        byStart.values().stream().filter(gap -> gap.used <= median).toList().forEach(this::remove);
+    }
+
+    private void remove(Gap gap) {
+        byStart.remove(gap.from);
+        bytes -= gap.sizeBytes();
+    }
+
+    private static @Nullable Gap gapOf(Map.@Nullable Entry<Bytes, Gap> entry) {
+        return entry == null ? null : entry.getValue();
+    }
+}
