@@ -101,7 +101,7 @@ public final class Replica {
         this.rows = new RowWriter(engine, store, log, retired, answers);
         ActorRetirement retirement = new ActorRetirement(partition, rows, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
-        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, store, engine, settings.rangeBytes());
+        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
         this.renewing = new RenewingPeers(engine, store.keys());
         PeerProgress peers = new PeerProgress(renewing);

@@ -37,18 +37,12 @@ public final class ReplicatedWrites {
     private final long rangeBytes;
 
     /** @param rangeBytes of how many bytes of own rows a range is joined in one batch */
-    ReplicatedWrites(
-            RowWriter rows,
-            ActorRetirement retirement,
-            PullTaker pulls,
-            PartitionStore store,
-            Engine engine,
-            long rangeBytes) {
+    ReplicatedWrites(RowWriter rows, ActorRetirement retirement, PullTaker pulls, Engine engine, long rangeBytes) {
         this.rangeBytes = rangeBytes;
         this.rows = rows;
         this.retirement = retirement;
         this.pulls = pulls;
-        this.store = store;
+        this.store = rows.store();
         this.engine = engine;
     }
 

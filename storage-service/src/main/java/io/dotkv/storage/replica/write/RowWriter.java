@@ -84,6 +84,10 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return log.clock();
     }
 
+    public PartitionStore store() {
+        return store;
+    }
+
     public EventLog log() {
         return log;
     }
