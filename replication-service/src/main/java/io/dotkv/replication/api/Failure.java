@@ -103,6 +103,9 @@ public record Failure(Reason reason, String message, Detail detail) {
     /** The values of a key whose condition has failed; empty if they could not be read, or find no room. */
     public record Current(Optional<PlainValues> values) implements Detail {}
 
+    /** The strict group holds as many receipts as it may. */
+    public record TooManyIds() implements Detail {}
+
     /** The invalid fields of a request. */
     public record Violations(List<Violation> fields) implements Detail {}
 

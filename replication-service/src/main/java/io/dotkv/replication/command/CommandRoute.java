@@ -7,7 +7,6 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.api.engine.Room;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +102,7 @@ final class CommandRoute {
 
     Next refused(NodeId node, Refusal refusal) {
         return switch (refusal.reason()) {
-            case OVERLOADED -> refusal.detail().contains(Room.FULL) ? Next.GIVE_UP : Next.AFTER_PAUSE;
+            case OVERLOADED -> refusal.cause() == Refusal.Cause.STORAGE_FULL ? Next.GIVE_UP : Next.AFTER_PAUSE;
             case STALE_PLACEMENT, UNREACHABLE -> Next.AFTER_PAUSE;
             case NOT_A_REPLICA,
                     NOT_A_FALLBACK,

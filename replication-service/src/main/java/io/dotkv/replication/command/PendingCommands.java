@@ -245,7 +245,7 @@ public final class PendingCommands extends Timers.Alarm {
         }
         spreads.forEach(Runnable::run);
         if (then == CommandRoute.Next.GIVE_UP && outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)) {
-            boolean wasApplied = refusal.reason() == Refusal.Reason.CONDITION_FAILED;
+            boolean wasApplied = refusal.cause() == Refusal.Cause.ALREADY_APPLIED;
             String subject = subjectOf(run.getFirst());
             fail(wasApplied ? unknown(subject) : FailureMessages.refused(subject, node, refusal), wasApplied ? 1 : 0);
         } else {

@@ -257,11 +257,11 @@ public final class PendingTransaction extends Timers.Alarm {
         boolean isUnknown = mayBeApplied();
         answer(
                 isUnknown
-                        ? new Result.Unknown<>(
-                                new Failure(
-                                        failure.reason(),
-                                        failure.message()
-                                                + " It may have been applied, or may still be. Retry with the same request id."))
+                        ? new Result.Unknown<>(new Failure(
+                                failure.reason(),
+                                failure.message()
+                                        + " It may have been applied, or may still be. Retry with the same request id.",
+                                failure.detail()))
                         : new Result.NotApplied<>(failure));
     }
 

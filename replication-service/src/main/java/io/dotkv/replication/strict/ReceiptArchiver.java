@@ -1,6 +1,7 @@
 package io.dotkv.replication.strict;
 
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.paxos.Chosen;
@@ -48,7 +49,7 @@ final class ReceiptArchiver {
                 var _ = archive(row, chosen.group(), version % CATCH_UP_VERSIONS == 0 ? 0 : version - PAGE_VERSIONS);
             }
         } else if (result instanceof Result.Failed<Chosen> failed
-                && failed.failure().message().contains(Group.TOO_MANY_IDS)
+                && failed.failure().detail() instanceof Failure.TooManyIds
                 && full.add(row)) {
             // A full group gets no further versions.
             var _ = Result.then(keys.read(row, deadlineNanos()), read -> archive(row, read.group(), 0))

@@ -6,8 +6,37 @@ package io.dotkv.storage.api;
  * @param reason the kind of refusal
  * @param placement the placement number of the replica that refused, 0 if it has none
  * @param detail the reason in words, with what was expected and what was found
+ * @param cause what exactly has happened, where the reason covers several cases. Code branches on this, never on the
+ *     words
  */
-public record Refusal(Reason reason, long placement, String detail) {
+public record Refusal(Reason reason, long placement, String detail, Cause cause) {
+
+    public Refusal(Reason reason, long placement, String detail) {
+        this(reason, placement, detail, Cause.NONE);
+    }
+
+    public Refusal because(Cause known) {
+        return new Refusal(reason, placement, detail, known);
+    }
+
+    /** The cases of a reason that callers tell apart. A node that does not know a cause acts on the reason alone. */
+    public enum Cause {
+        /** The reason says everything. */
+        NONE,
+        /** {@code OVERLOADED}: the memory or the disk of the storage is full. Waiting does not help. */
+        STORAGE_FULL,
+        /** {@code OVERLOADED}: the request needs a feature that another replica is not known to have. */
+        PEER_NOT_UPGRADED,
+        /** {@code OVERLOADED}: the index of a large collection is being counted. */
+        INDEX_BEING_COUNTED,
+        /** {@code CONDITION_FAILED}: an earlier attempt of the command was applied, and its reply is not known. */
+        ALREADY_APPLIED,
+        /** {@code NOT_VOTING}: the replica votes, but may lack elements of this large collection. */
+        MAY_LACK_ELEMENTS,
+        /** {@code CHANGE_IMPOSSIBLE}: the strict group holds as many receipts as it may. */
+        TOO_MANY_REQUEST_IDS
+    }
+
     /** The kinds of refusal. */
     public enum Reason {
         /** The request was made under an older layout than the replica's. */
@@ -18,7 +47,7 @@ public record Refusal(Reason reason, long placement, String detail) {
         NO_ACTOR,
         /** The replica may have lost acknowledged writes and has not caught up yet: it only takes deltas. */
         NOT_VOTING,
-        /** A queue is full. */
+        /** A queue is full, or the {@link Cause} says what else the storage lacks at present. */
         OVERLOADED,
         /** The time for the request was over before it began, or before all of a pulled message was taken. */
         EXPIRED,
@@ -30,7 +59,7 @@ public record Refusal(Reason reason, long placement, String detail) {
         TOO_MANY_SIBLINGS,
         /** The present content of the key does not allow the change: a counter would overflow, or the key is full. */
         CHANGE_IMPOSSIBLE,
-        /** The values of the key are not what the put expects. */
+        /** The values of the key are not what the put expects, or a command was {@link Cause#ALREADY_APPLIED}. */
         CONDITION_FAILED,
         /** The engine cannot write: the disk is full or failing. */
         ENGINE_FAILED,

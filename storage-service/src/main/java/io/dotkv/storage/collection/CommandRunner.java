@@ -165,7 +165,10 @@ public final class CommandRunner {
             if (LargeCollections.headOf(leaf) != null
                     && !attempt.mode.acceptsLag()
                     && !ports.rows().clock().containsAll(LargeCollections.clocksOf(List.of(leaf)))) {
-                throw new NotServedException(Refusal.Reason.NOT_VOTING, "the replica may lack elements of the key");
+                throw new NotServedException(
+                        Refusal.Reason.NOT_VOTING,
+                        Refusal.Cause.MAY_LACK_ELEMENTS,
+                        "the replica may lack elements of the key");
             }
         }
         return row;
@@ -187,7 +190,10 @@ public final class CommandRunner {
     }
 
     private static NotServedException beingCounted() {
-        return new NotServedException(Refusal.Reason.OVERLOADED, "the elements of the key are being counted again");
+        return new NotServedException(
+                Refusal.Reason.OVERLOADED,
+                Refusal.Cause.INDEX_BEING_COUNTED,
+                "the elements of the key are being counted again");
     }
 
     /** The first attempt of another node is looked up too: its retry at another replica may have overtaken it. */
@@ -196,7 +202,9 @@ public final class CommandRunner {
         if (name != null
                 && !ports.rows().writes().known(name, ports.rows().clock()).isEmpty()) {
             throw new NotServedException(
-                    Refusal.Reason.CONDITION_FAILED, "an earlier attempt was applied, and its reply is not known here");
+                    Refusal.Reason.CONDITION_FAILED,
+                    Refusal.Cause.ALREADY_APPLIED,
+                    "an earlier attempt was applied, and its reply is not known here");
         }
     }
 
@@ -221,7 +229,7 @@ public final class CommandRunner {
             boolean adds = edit.string() != null
                     || edit.elements().sequencedValues().stream().anyMatch(each -> !(each instanceof Edit.Remove));
             if (adds && !attempt.mayAdd) {
-                throw new NotServedException(Refusal.Reason.OVERLOADED, Room.FULL);
+                throw new NotServedException(Refusal.Reason.OVERLOADED, Refusal.Cause.STORAGE_FULL, Room.FULL);
             }
             Delta plain = plainPut();
             if (plain != null) {

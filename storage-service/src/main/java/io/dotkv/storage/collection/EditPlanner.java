@@ -177,6 +177,7 @@ final class EditPlanner {
         if (!peers.areUpgraded()) {
             throw new NotServedException(
                     Refusal.Reason.OVERLOADED,
+                    Refusal.Cause.PEER_NOT_UPGRADED,
                     "not all replicas of the key are known to run a release with large collections and renewals");
         }
     }

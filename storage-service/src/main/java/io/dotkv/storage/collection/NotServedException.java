@@ -10,22 +10,33 @@ import org.jspecify.annotations.Nullable;
 public final class NotServedException extends RuntimeException {
 
     private final Refusal.Reason reason;
+    private final Refusal.Cause refusalCause;
     private final transient @Nullable Key damaged;
 
     public NotServedException(Refusal.Reason reason, String detail) {
+        this(reason, Refusal.Cause.NONE, detail);
+    }
+
+    public NotServedException(Refusal.Reason reason, Refusal.Cause cause, String detail) {
         super(detail, null, false, false);
         this.reason = reason;
+        this.refusalCause = cause;
         this.damaged = null;
     }
 
     NotServedException(DamagedRowException damage) {
         super(damage.getMessage(), damage, false, false);
         this.reason = Refusal.Reason.DAMAGED;
+        this.refusalCause = Refusal.Cause.NONE;
         this.damaged = damage.key();
     }
 
     public Refusal.Reason reason() {
         return reason;
+    }
+
+    public Refusal.Cause refusalCause() {
+        return refusalCause;
     }
 
     /** The key of the row that is damaged, if that is the reason. */

@@ -95,7 +95,9 @@ final class OrderIndex {
                     samples.add(new RankSamples.Sample(between(orderOf(previous), orderOf(entry)), rank));
                     if (steps >= MAX_STEPS && samples.before(rank).rank() == rank) {
                         throw new NotServedException(
-                                Refusal.Reason.OVERLOADED, "the ranks of the key are being counted");
+                                Refusal.Reason.OVERLOADED,
+                                Refusal.Cause.INDEX_BEING_COUNTED,
+                                "the ranks of the key are being counted");
                     }
                 }
                 steps += 1 + entry.key().length() / STEP_BYTES;

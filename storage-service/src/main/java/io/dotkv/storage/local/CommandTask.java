@@ -144,7 +144,7 @@ final class CommandTask implements Task {
             return null;
         } catch (NotServedException e) {
             e.damaged().ifPresent(quarantine::note);
-            return state.refuseHere(e.reason(), String.valueOf(e.getMessage()));
+            return state.refuseHere(e.reason(), String.valueOf(e.getMessage())).because(e.refusalCause());
         } catch (DamagedDataException e) {
             return state.damaged(e);
         } finally {

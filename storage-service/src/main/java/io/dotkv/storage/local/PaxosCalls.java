@@ -17,6 +17,7 @@ import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.storage.api.strict.ProposalAges;
+import io.dotkv.storage.api.strict.TooManyIdsException;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaView;
@@ -251,6 +252,9 @@ final class PaxosCalls {
             return work.run();
         } catch (MalformedException e) {
             return Outcome.refused(state.damaged(e));
+        } catch (TooManyIdsException e) {
+            return Outcome.refused(state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, String.valueOf(e.getMessage()))
+                    .because(Refusal.Cause.TOO_MANY_REQUEST_IDS));
         } catch (ImpossibleChangeException e) {
             return Outcome.refused(state.refuse(Refusal.Reason.CHANGE_IMPOSSIBLE, String.valueOf(e.getMessage())));
         }

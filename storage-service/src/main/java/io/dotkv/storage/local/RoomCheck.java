@@ -254,6 +254,7 @@ final class RoomCheck {
         if (reason == null) {
             reason = engine.whyFull();
         }
-        return state.refuseHere(Refusal.Reason.OVERLOADED, reason == null ? Room.FULL : Room.FULL + ": " + reason);
+        return state.refuseHere(Refusal.Reason.OVERLOADED, reason == null ? Room.FULL : Room.FULL + ": " + reason)
+                .because(Refusal.Cause.STORAGE_FULL);
     }
 }

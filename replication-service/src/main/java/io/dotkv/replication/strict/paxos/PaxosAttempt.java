@@ -9,7 +9,6 @@ import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Quorum;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.api.strict.PaxosCall;
@@ -137,15 +136,16 @@ public final class PaxosAttempt {
             }
             case Outcome.Done<PaxosReply> _ -> retry(trouble(start.proposer, outcome), false);
             case Outcome.Refused<PaxosReply>(Refusal refusal)
-            when refusal.detail().contains(Group.TOO_MANY_IDS) ->
+            when refusal.cause() == Refusal.Cause.TOO_MANY_REQUEST_IDS ->
                 end(new Refuse(new Failure(
                         Failure.Reason.OVERLOADED,
                         call.subject() + " was not done: " + Group.TOO_MANY_IDS + ". Retry later. If this lasts, use "
-                                + "ids of the form NAME#NUMBER with few names.")));
+                                + "ids of the form NAME#NUMBER with few names.",
+                        new Failure.TooManyIds())));
             case Outcome.Refused<PaxosReply>(Refusal refusal)
             when refusal.reason() == Refusal.Reason.CHANGE_IMPOSSIBLE -> end(new Refuse(failureOf(refusal)));
             case Outcome.Refused<PaxosReply>(Refusal refusal)
-            when refusal.detail().contains(Room.FULL) ->
+            when refusal.cause() == Refusal.Cause.STORAGE_FULL ->
                 end(new NoRoom(candidates.nodes().get(start.proposer), failureOf(refusal)));
             case Outcome.Refused<PaxosReply>(Refusal refusal) ->
                 retry(

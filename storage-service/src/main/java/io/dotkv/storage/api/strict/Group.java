@@ -201,7 +201,7 @@ public record Group(long version, SortedMap<Bytes, Entry> entries, List<Receipt>
 
     private static void requireRoom(List<Receipt> receipts) throws ImpossibleChangeException {
         if (receipts.size() >= MAX_RECEIPTS) {
-            throw new ImpossibleChangeException(TOO_MANY_IDS);
+            throw new TooManyIdsException();
         }
     }
 

@@ -48,6 +48,7 @@ public final class StorageAnswerCodec {
                 .setReason(RefusalReason.valueOf(refusal.reason().name()))
                 .setPlacement(refusal.placement())
                 .setDetail(refusal.detail())
+                .setCause(RefusalCauses.encode(refusal.cause()))
                 .build();
     }
 
@@ -65,7 +66,11 @@ public final class StorageAnswerCodec {
     }
 
     public static Refusal decode(io.dotkv.proto.storage.v1.Refusal refusal) {
-        return new Refusal(decode(refusal.getReason()), Math.max(0, refusal.getPlacement()), refusal.getDetail());
+        return new Refusal(
+                decode(refusal.getReason()),
+                Math.max(0, refusal.getPlacement()),
+                refusal.getDetail(),
+                RefusalCauses.decode(refusal));
     }
 
     /** Reasons have the same names on both sides. One that only a newer version has is not understood. */
