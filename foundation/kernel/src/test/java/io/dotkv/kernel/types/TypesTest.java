@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Every type against its definition on random histories, and the laws of the join on their states. A case is one state
  * of one replica that is compared with its definition, or one triple of states; {@code -Ddotkv.cases} sets how many
- * each test tries, and a soak takes ten millions.
+ * each test tries. The default is 20,000, and 50,000 in a soak.
  */
 class TypesTest {
     private static final int CASES = Integer.getInteger("dotkv.cases", Soak.size(20_000, 50_000));
