@@ -116,22 +116,22 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) cases
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
-	.ci/with-demo .ci/autoscale-check
+	.ci/with-demo .ci/soak/autoscale-check
 	PAGES=docs/operate/backup.md .ci/readme-check
-	.ci/security-check
-	.ci/openapi-check
+	.ci/soak/security-check
+	.ci/soak/openapi-check
 	.ci/clients-check
 	.ci/python-check --long
 	.ci/peers-check
-	$(MAKE) dist && { .ci/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
-	.ci/reproducible-check
-	.ci/artifacts-check || [ $$? = 77 ]
-	.ci/package-check || [ $$? = 77 ]
+	$(MAKE) dist && { .ci/soak/kubernetes-trial $(ARCHIVE) || [ $$? = 77 ]; }
+	.ci/soak/reproducible-check
+	.ci/soak/artifacts-check || [ $$? = 77 ]
+	.ci/soak/package-check || [ $$? = 77 ]
 	.ci/container-check --from-source || [ $$? = 77 ]
 
 .PHONY: cases
 cases: jdk $(DISTRIBUTION) ## run the scripts of the folder CASES, which try the built program from outside; make soak takes CASES too
-	@JAVA_HOME="$(JDK)" .ci/cases "$(CASES)"
+	@JAVA_HOME="$(JDK)" .ci/soak/cases "$(CASES)"
 
 .PHONY: seeds
 seeds: jdk ## record new seeds for the planted faults that their recorded seeds no longer show

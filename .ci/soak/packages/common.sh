@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Read by the trials, which .ci/package-check runs in a container.
+# Read by the trials, which .ci/soak/package-check runs in a container.
 set -Eeuo pipefail
 trap 'echo "FAILED in line $LINENO: $BASH_COMMAND"' ERR
-[ -d /packages ] || { echo "this trial changes the system: run .ci/package-check" >&2; exit 1; }
+[ -d /packages ] || { echo "this trial changes the system: run .ci/soak/package-check" >&2; exit 1; }
 
 await() { # await COMMAND...
   local until=$((SECONDS + 120))
