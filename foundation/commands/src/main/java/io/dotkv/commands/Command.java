@@ -13,6 +13,10 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
         return new Command(Verbs.named(verb), key, List.of(arguments));
     }
 
+    public static Command of(Verb verb, Key key, Bytes... arguments) {
+        return new Command(verb, key, List.of(arguments));
+    }
+
     /** Runs the handler. The slot's edit is to be applied unless the reply is an error. */
     public Reply run(Slot slot) {
         if (!verb.takes(arguments.size())) {
@@ -27,17 +31,32 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
 
     /** What a user must be allowed. {@code SET} and {@code ZADD} tell what the key held only with some options. */
     public Verb.Effect effect() {
-        boolean onlyWrites = switch (verb.name()) {
-            case "set" ->
-                arguments.size() == 1
-                        || arguments.stream()
-                                .skip(1)
-                                .map(Argument::option)
-                                .noneMatch(word -> word.equals("get") || word.equals("ifeq"));
-            case "zadd" -> !ScoreVerbs.increments(arguments);
-            default -> false;
-        };
-        return onlyWrites ? Verb.Effect.WRITE : verb.effect();
+        return verb.behavior(arguments).effect;
+    }
+
+    /** Whether the command may run again at another replica after its answer was lost. */
+    public boolean isRepeatable() {
+        return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;
+    }
+
+    /** Whether its change may serve clients that are blocked on the key. */
+    public boolean wakesWaiters() {
+        return verb.behavior(arguments).waiters == Behavior.Waiters.WOKEN;
+    }
+
+    /** False if reply, change and events are the same whatever the key holds, as for an unconditional {@code SET}. */
+    public boolean readsOldValue() {
+        return verb.behavior(arguments).oldValue == Behavior.OldValue.READ;
+    }
+
+    /** Whether the command only takes or releases a latch. */
+    public boolean isLatchOperation() {
+        return verb.behavior(arguments) == Behavior.LATCHES;
+    }
+
+    /** The keyspace notifications for the change that this command has made. */
+    public List<KeyEvent> events(Executed executed) {
+        return verb.events().of(arguments, executed);
     }
 
     /** About how much memory it holds. */

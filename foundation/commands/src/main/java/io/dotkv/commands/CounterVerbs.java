@@ -1,6 +1,9 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
+import static io.dotkv.commands.Behavior.EXCHANGES;
+import static io.dotkv.commands.EventClass.HASH;
+import static io.dotkv.commands.EventClass.STRING;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -12,13 +15,18 @@ import java.util.List;
 final class CounterVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("incr", 2, READ_WRITE, (_, slot) -> add(slot, 1)),
-            new Verb("decr", 2, READ_WRITE, (_, slot) -> add(slot, -1)),
-            new Verb("incrby", 3, READ_WRITE, (words, slot) -> add(slot, Argument.integer(words.getFirst()))),
-            new Verb("decrby", 3, READ_WRITE, CounterVerbs::subtract),
-            new Verb("incrbyfloat", 3, READ_WRITE, CounterVerbs::addFloat),
-            new Verb("hincrby", 4, READ_WRITE, CounterVerbs::addToField),
-            new Verb("hincrbyfloat", 4, READ_WRITE, CounterVerbs::addFloatToField));
+            writer("incr", 2, EXCHANGES, STRING.event("incrby"), (_, slot) -> add(slot, 1)),
+            writer("decr", 2, EXCHANGES, STRING.event("incrby"), (_, slot) -> add(slot, -1)),
+            writer(
+                    "incrby",
+                    3,
+                    EXCHANGES,
+                    STRING.event("incrby"),
+                    (words, slot) -> add(slot, Argument.integer(words.getFirst()))),
+            writer("decrby", 3, EXCHANGES, STRING.event("incrby"), CounterVerbs::subtract),
+            writer("incrbyfloat", 3, EXCHANGES, STRING.event("incrbyfloat"), CounterVerbs::addFloat),
+            writer("hincrby", 4, EXCHANGES, HASH.event("hincrby"), CounterVerbs::addToField),
+            writer("hincrbyfloat", 4, EXCHANGES, HASH.event("hincrbyfloat"), CounterVerbs::addFloatToField));
 
     private CounterVerbs() {}
 

@@ -14,4 +14,8 @@ public record Executed(Reply reply, Effect effect, int copies) {
         /** It held something before, and holds nothing now. */
         DELETED
     }
+
+    public boolean hasDeleted() {
+        return effect == Effect.DELETED;
+    }
 }

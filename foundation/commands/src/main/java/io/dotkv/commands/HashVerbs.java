@@ -1,8 +1,10 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.EXCHANGES;
+import static io.dotkv.commands.EventClass.HASH;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -14,39 +16,37 @@ import org.jspecify.annotations.Nullable;
 final class HashVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("hset", -4, WRITE, (words, slot) -> Reply.of(set("hset", words, slot))),
-            new Verb("hmset", -4, WRITE, (words, slot) -> {
+            writer("hset", -4, CHANGES, HASH.event("hset"), (words, slot) -> Reply.of(set("hset", words, slot))),
+            writer("hmset", -4, CHANGES, HASH.event("hset"), (words, slot) -> {
                 set("hmset", words, slot);
                 return Reply.OK;
             }),
-            new Verb("hsetnx", 4, WRITE, HashVerbs::setIfAbsent),
-            new Verb(
-                    "hget",
-                    3,
-                    READ,
-                    (words, slot) -> Reply.of(valueOf(hash(slot).get(words.getFirst())))),
-            new Verb("hmget", -3, READ, (words, slot) -> values(words, slot, false)),
-            new Verb("hgetdel", -5, READ_WRITE, HashVerbs::getAndDelete),
-            new Verb("hdel", -3, WRITE, (words, slot) -> hash(slot).removeNamed(words)),
-            new Verb("hlen", 2, READ, (_, slot) -> Reply.of(hash(slot).size())),
-            new Verb("hstrlen", 3, READ, HashVerbs::length),
-            new Verb("hexists", 3, READ, (words, slot) -> Reply.of(hash(slot).get(words.getFirst()) != null)),
-            new Verb(
+            writer("hsetnx", 4, CHANGES, HASH.event("hset"), HashVerbs::setIfAbsent),
+            reader("hget", 3, (words, slot) -> Reply.of(valueOf(hash(slot).get(words.getFirst())))),
+            reader("hmget", -3, (words, slot) -> values(words, slot, false)),
+            writer("hgetdel", -5, EXCHANGES, HASH.event("hdel"), HashVerbs::getAndDelete),
+            writer(
+                    "hdel",
+                    -3,
+                    CHANGES,
+                    HASH.event("hdel"),
+                    (words, slot) -> hash(slot).removeNamed(words)),
+            reader("hlen", 2, (_, slot) -> Reply.of(hash(slot).size())),
+            reader("hstrlen", 3, HashVerbs::length),
+            reader("hexists", 3, (words, slot) -> Reply.of(hash(slot).get(words.getFirst()) != null)),
+            reader(
                     "hkeys",
                     2,
-                    READ,
                     (_, slot) -> listed(hash(slot).all(), true, false).array()),
-            new Verb(
+            reader(
                     "hvals",
                     2,
-                    READ,
                     (_, slot) -> listed(hash(slot).all(), false, true).array()),
-            new Verb(
+            reader(
                     "hgetall",
                     2,
-                    READ,
                     (_, slot) -> listed(hash(slot).all(), true, true).as(Reply.Shape.MAP)),
-            new Verb("hrandfield", -2, READ, HashVerbs::random));
+            reader("hrandfield", -2, HashVerbs::random));
 
     private HashVerbs() {}
 

@@ -1,7 +1,10 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.EventClass.GENERIC;
+import static io.dotkv.commands.Verb.Events.DELETION;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;
@@ -13,14 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class KeyVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("del", 2, WRITE, KeyVerbs::delete),
-            new Verb("unlink", 2, WRITE, KeyVerbs::delete),
-            new Verb("exists", 2, READ, (_, slot) -> Reply.of(slot.exists())),
-            new Verb("touch", 2, READ, (_, slot) -> Reply.of(slot.exists())),
-            new Verb(
+            writer("del", 2, CHANGES, DELETION, KeyVerbs::delete),
+            writer("unlink", 2, CHANGES, DELETION, KeyVerbs::delete),
+            reader("exists", 2, (_, slot) -> Reply.of(slot.exists())),
+            reader("touch", 2, (_, slot) -> Reply.of(slot.exists())),
+            reader(
                     "type",
                     2,
-                    READ,
                     (_, slot) -> new Reply.Status(typeName(slot.state().kind()))),
             expire("expire", ExpiryUnit.EX),
             expire("pexpire", ExpiryUnit.PX),
@@ -30,7 +32,7 @@ public final class KeyVerbs {
             expiry("pttl", ExpiryUnit.PX),
             expiry("expiretime", ExpiryUnit.EXAT),
             expiry("pexpiretime", ExpiryUnit.PXAT),
-            new Verb("persist", 2, WRITE, (_, slot) -> Reply.of(slot.persist())));
+            writer("persist", 2, CHANGES, GENERIC.event("persist"), (_, slot) -> Reply.of(slot.persist())));
 
     private enum ExpireIf {
         NX,
@@ -72,7 +74,7 @@ public final class KeyVerbs {
     }
 
     private static Verb expire(String name, ExpiryUnit unit) {
-        return new Verb(name, -3, WRITE, (words, slot) -> {
+        return writer(name, -3, CHANGES, (_, executed) -> eventsOfExpire(executed), (words, slot) -> {
             EnumSet<ExpireIf> conditions = conditions(words.subList(1, words.size()));
             long millis = unit.millisOf(Argument.integer(words.getFirst()), slot.nowMillis(), name);
             boolean isSet = slot.exists()
@@ -83,6 +85,10 @@ public final class KeyVerbs {
             }
             return Reply.of(isSet);
         });
+    }
+
+    static List<KeyEvent> eventsOfExpire(Executed executed) {
+        return List.of(executed.hasDeleted() ? KeyEvent.EXPIRED : KeyEvent.EXPIRE);
     }
 
     private static EnumSet<ExpireIf> conditions(List<Bytes> words) {
@@ -107,7 +113,7 @@ public final class KeyVerbs {
     }
 
     private static Verb expiry(String name, ExpiryUnit unit) {
-        return new Verb(name, 2, READ, (_, slot) -> {
+        return reader(name, 2, (_, slot) -> {
             if (!slot.exists()) {
                 return Reply.of(-2);
             }

@@ -1,8 +1,11 @@
 package io.dotkv.commands;
 
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.TRIMS;
+import static io.dotkv.commands.EventClass.LIST;
 import static io.dotkv.commands.ListVerbs.list;
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -15,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class ListSearchVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("linsert", 5, WRITE, ListSearchVerbs::insert),
-            new Verb("lrem", 4, WRITE, ListSearchVerbs::remove),
-            new Verb("lpos", -3, READ, ListSearchVerbs::positions));
+            writer("linsert", 5, CHANGES, LIST.event("linsert"), ListSearchVerbs::insert),
+            writer("lrem", 4, TRIMS, LIST.event("lrem"), ListSearchVerbs::remove),
+            reader("lpos", -3, ListSearchVerbs::positions));
 
     /** A search holds up all other keys of its shard. */
     private static final int MAX_SEARCHED = 1_000_000;

@@ -1,8 +1,12 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.FEEDS;
+import static io.dotkv.commands.Behavior.POPS;
+import static io.dotkv.commands.Behavior.TRIMS;
+import static io.dotkv.commands.EventClass.LIST;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -21,11 +25,11 @@ final class ListVerbs {
             push("rpushx", true, false),
             pop("lpop", false),
             pop("rpop", true),
-            new Verb("llen", 2, READ, (_, slot) -> Reply.of(list(slot).size())),
-            new Verb("lindex", 3, READ, ListVerbs::get),
-            new Verb("lset", 4, WRITE, ListVerbs::set),
-            new Verb("lrange", 4, READ, ListVerbs::range),
-            new Verb("ltrim", 4, WRITE, ListVerbs::trim));
+            reader("llen", 2, (_, slot) -> Reply.of(list(slot).size())),
+            reader("lindex", 3, ListVerbs::get),
+            writer("lset", 4, CHANGES, LIST.event("lset"), ListVerbs::set),
+            reader("lrange", 4, ListVerbs::range),
+            writer("ltrim", 4, TRIMS, LIST.event("ltrim"), ListVerbs::trim));
 
     private ListVerbs() {}
 
@@ -40,7 +44,7 @@ final class ListVerbs {
     }
 
     private static Verb push(String name, boolean isAtTail, boolean creates) {
-        return new Verb(name, -3, WRITE, (words, slot) -> {
+        return writer(name, -3, creates ? FEEDS : CHANGES, LIST.event(isAtTail ? "rpush" : "lpush"), (words, slot) -> {
             SlotElements list = list(slot);
             if (!creates && !list.exists()) {
                 return Reply.of(0);
@@ -55,7 +59,7 @@ final class ListVerbs {
     }
 
     private static Verb pop(String name, boolean isAtTail) {
-        return new Verb(name, -2, READ_WRITE, (words, slot) -> {
+        return writer(name, -2, POPS, LIST.event(name), (words, slot) -> {
             if (words.size() > 1) {
                 throw CommandException.arity(name);
             }

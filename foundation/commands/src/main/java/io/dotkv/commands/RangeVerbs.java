@@ -1,9 +1,12 @@
 package io.dotkv.commands;
 
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.POPS;
+import static io.dotkv.commands.Behavior.TRIMS;
+import static io.dotkv.commands.EventClass.ZSET;
 import static io.dotkv.commands.ScoreVerbs.sorted;
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.commands.MemberQuery.By;
 import io.dotkv.kernel.Bytes;
@@ -28,10 +31,10 @@ final class RangeVerbs {
             count("zlexcount", MemberBounds::byName),
             remove("zremrangebyscore", MemberBounds::byScore),
             remove("zremrangebylex", MemberBounds::byName),
-            new Verb("zremrangebyrank", 4, WRITE, RangeVerbs::removeByIndex),
-            new Verb("zpopmin", -2, READ_WRITE, (words, slot) -> pop(words, slot, false)),
-            new Verb("zpopmax", -2, READ_WRITE, (words, slot) -> pop(words, slot, true)),
-            new Verb("zrandmember", -2, READ, RangeVerbs::random));
+            writer("zremrangebyrank", 4, TRIMS, ZSET.event("zremrangebyrank"), RangeVerbs::removeByIndex),
+            writer("zpopmin", -2, POPS, ZSET.event("zpopmin"), (words, slot) -> pop(words, slot, false)),
+            writer("zpopmax", -2, POPS, ZSET.event("zpopmax"), (words, slot) -> pop(words, slot, true)),
+            reader("zrandmember", -2, RangeVerbs::random));
 
     private RangeVerbs() {}
 
@@ -51,14 +54,14 @@ final class RangeVerbs {
     }
 
     private static Verb range(String name, @Nullable By by, boolean isReverse) {
-        return new Verb(name, -4, READ, (words, slot) -> {
+        return reader(name, -4, (words, slot) -> {
             MemberQuery query = MemberQuery.parse(words.listIterator(2), by, isReverse);
             return replyOf(query.members(words.get(0), words.get(1), slot), query.hasScores());
         });
     }
 
     private static Verb count(String name, BiFunction<Bytes, Bytes, MemberBounds> parser) {
-        return new Verb(name, 4, READ, (words, slot) -> {
+        return reader(name, 4, (words, slot) -> {
             MemberBounds bounds = parser.apply(words.get(0), words.get(1));
             SlotElements sorted = sorted(slot);
             Range range = bounds.in(sorted);
@@ -67,7 +70,7 @@ final class RangeVerbs {
     }
 
     private static Verb remove(String name, BiFunction<Bytes, Bytes, MemberBounds> parser) {
-        return new Verb(name, 4, WRITE, (words, slot) -> {
+        return writer(name, 4, CHANGES, ZSET.event(name), (words, slot) -> {
             MemberBounds bounds = parser.apply(words.get(0), words.get(1));
             SlotElements sorted = sorted(slot);
             Range range = bounds.in(sorted);

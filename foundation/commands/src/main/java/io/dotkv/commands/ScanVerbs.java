@@ -1,6 +1,6 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
+import static io.dotkv.commands.Verb.reader;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -13,9 +13,9 @@ import java.util.List;
 final class ScanVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("sscan", -3, READ, (words, slot) -> scan(Kind.SET, words, slot)),
-            new Verb("hscan", -3, READ, (words, slot) -> scan(Kind.HASH, words, slot)),
-            new Verb("zscan", -3, READ, (words, slot) -> scan(Kind.SORTED_SET, words, slot)));
+            reader("sscan", -3, (words, slot) -> scan(Kind.SET, words, slot)),
+            reader("hscan", -3, (words, slot) -> scan(Kind.HASH, words, slot)),
+            reader("zscan", -3, (words, slot) -> scan(Kind.SORTED_SET, words, slot)));
 
     /** A collection of up to so many elements comes whole, if it fits a page. */
     private static final int WHOLE_SIZE = 128;

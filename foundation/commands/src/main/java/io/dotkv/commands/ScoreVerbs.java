@@ -1,8 +1,11 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.ADDS_TO_SCORE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.FEEDS;
+import static io.dotkv.commands.EventClass.ZSET;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -20,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 final class ScoreVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("zadd", -4, READ_WRITE, (words, slot) -> add(EnumSet.noneOf(AddOption.class), words, slot)),
-            new Verb("zincrby", 4, READ_WRITE, (words, slot) -> add(EnumSet.of(AddOption.INCR), words, slot)),
-            new Verb("zrem", -3, WRITE, (words, slot) -> sorted(slot).removeNamed(words)),
-            new Verb("zcard", 2, READ, (_, slot) -> Reply.of(sorted(slot).size())),
-            new Verb("zscore", 3, READ, (words, slot) -> scoreOf(sorted(slot).get(words.getFirst()))),
-            new Verb("zmscore", -3, READ, ScoreVerbs::scores),
+            writer("zadd", -4, ScoreVerbs::behaviorOf, ScoreVerbs::eventsOf, ScoreVerbs::add),
+            writer("zincrby", 4, ADDS_TO_SCORE, ZSET.event("zincr"), ScoreVerbs::addToScore),
+            writer(
+                    "zrem",
+                    -3,
+                    CHANGES,
+                    ZSET.event("zrem"),
+                    (words, slot) -> sorted(slot).removeNamed(words)),
+            reader("zcard", 2, (_, slot) -> Reply.of(sorted(slot).size())),
+            reader("zscore", 3, (words, slot) -> scoreOf(sorted(slot).get(words.getFirst()))),
+            reader("zmscore", -3, ScoreVerbs::scores),
             rank("zrank", false),
             rank("zrevrank", true));
 
@@ -67,8 +75,16 @@ final class ScoreVerbs {
         return items.array();
     }
 
+    private static Behavior behaviorOf(List<Bytes> words) {
+        return increments(words) ? ADDS_TO_SCORE : FEEDS;
+    }
+
+    private static List<KeyEvent> eventsOf(List<Bytes> words, Executed executed) {
+        return List.of(new KeyEvent(ZSET, increments(words) ? "zincr" : "zadd"));
+    }
+
     /** Whether the words of a {@code ZADD} ask for the new score. */
-    static boolean increments(List<Bytes> words) {
+    private static boolean increments(List<Bytes> words) {
         EnumSet<AddOption> options = EnumSet.noneOf(AddOption.class);
         readOptions(words, options);
         return options.contains(AddOption.INCR);
@@ -86,6 +102,14 @@ final class ScoreVerbs {
             count++;
         }
         return count;
+    }
+
+    private static Reply addToScore(List<Bytes> words, Slot slot) {
+        return add(EnumSet.of(AddOption.INCR), words, slot);
+    }
+
+    private static Reply add(List<Bytes> words, Slot slot) {
+        return add(EnumSet.noneOf(AddOption.class), words, slot);
     }
 
     private static Reply add(EnumSet<AddOption> options, List<Bytes> words, Slot slot) {
@@ -161,7 +185,7 @@ final class ScoreVerbs {
     }
 
     private static Verb rank(String name, boolean isReverse) {
-        return new Verb(name, -3, READ, (words, slot) -> {
+        return reader(name, -3, (words, slot) -> {
             if (words.size() > 2) {
                 throw CommandException.arity(name);
             }

@@ -1,8 +1,10 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.POPS;
+import static io.dotkv.commands.EventClass.SET;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -13,14 +15,19 @@ import java.util.List;
 final class SetVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("sadd", -3, WRITE, SetVerbs::add),
-            new Verb("srem", -3, WRITE, (words, slot) -> set(slot).removeNamed(words)),
-            new Verb("scard", 2, READ, (_, slot) -> Reply.of(set(slot).size())),
-            new Verb("sismember", 3, READ, (words, slot) -> Reply.of(set(slot).get(words.getFirst()) != null)),
-            new Verb("smismember", -3, READ, SetVerbs::areMembers),
-            new Verb("smembers", 2, READ, (_, slot) -> names(set(slot).all()).as(Reply.Shape.SET)),
-            new Verb("spop", -2, READ_WRITE, SetVerbs::pop),
-            new Verb("srandmember", -2, READ, SetVerbs::random));
+            writer("sadd", -3, CHANGES, SetVerbs::eventsOfAdd, SetVerbs::add),
+            writer(
+                    "srem",
+                    -3,
+                    CHANGES,
+                    SET.event("srem"),
+                    (words, slot) -> set(slot).removeNamed(words)),
+            reader("scard", 2, (_, slot) -> Reply.of(set(slot).size())),
+            reader("sismember", 3, (words, slot) -> Reply.of(set(slot).get(words.getFirst()) != null)),
+            reader("smismember", -3, SetVerbs::areMembers),
+            reader("smembers", 2, (_, slot) -> names(set(slot).all()).as(Reply.Shape.SET)),
+            writer("spop", -2, POPS, SET.event("spop"), SetVerbs::pop),
+            reader("srandmember", -2, SetVerbs::random));
 
     private SetVerbs() {}
 
@@ -46,6 +53,11 @@ final class SetVerbs {
             }
         }
         return Reply.of(added);
+    }
+
+    /** A member that is there already is written again, so that it wins over a concurrent removal. That is no event. */
+    private static List<KeyEvent> eventsOfAdd(List<Bytes> words, Executed executed) {
+        return executed.reply().equals(Reply.of(0)) ? List.of() : List.of(new KeyEvent(SET, "sadd"));
     }
 
     private static Reply areMembers(List<Bytes> words, Slot slot) {

@@ -61,4 +61,13 @@ record StringOptions(
                 ? 0
                 : ExpiryUnit.valueOf(expiry.toUpperCase(Locale.ROOT)).millisOfPositive(amount, nowMillis, verb);
     }
+
+    /** An absolute time may have passed. The {@code SET} then deletes, and has an event only if the key existed. */
+    Behavior behaviorOfSet() {
+        if (returnsOld || condition.equals("ifeq")) {
+            return Behavior.EXCHANGES;
+        }
+        boolean isBlind = condition.isEmpty() && (expiry.isEmpty() || expiry.equals("ex") || expiry.equals("px"));
+        return isBlind ? Behavior.OVERWRITES : Behavior.CHANGES;
+    }
 }

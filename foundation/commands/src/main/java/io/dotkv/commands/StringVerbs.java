@@ -1,8 +1,12 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.EXCHANGES;
+import static io.dotkv.commands.Behavior.OVERWRITES;
+import static io.dotkv.commands.EventClass.STRING;
+import static io.dotkv.commands.Verb.Events.DELETION;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import java.util.List;
@@ -11,18 +15,45 @@ import java.util.Objects;
 /** The verbs that read or replace a whole string. */
 final class StringVerbs {
 
+    private static final List<KeyEvent> SET_AND_EXPIRE = List.of(KeyEvent.SET, KeyEvent.EXPIRE);
+
     static final List<Verb> ALL = List.of(
-            new Verb("get", 2, READ, (_, slot) -> Reply.of(slot.string())),
-            new Verb("set", -3, READ_WRITE, StringVerbs::set),
-            new Verb("setnx", 3, WRITE, StringVerbs::setIfAbsent),
+            reader("get", 2, (_, slot) -> Reply.of(slot.string())),
+            writer("set", -3, StringVerbs::behaviorOfSet, StringVerbs::eventsOfSet, StringVerbs::set),
+            writer("setnx", 3, CHANGES, STRING.event("set"), StringVerbs::setIfAbsent),
             setExpiring("setex", ExpiryUnit.EX),
             setExpiring("psetex", ExpiryUnit.PX),
-            new Verb("getset", 3, READ_WRITE, StringVerbs::getAndSet),
-            new Verb("getdel", 2, READ_WRITE, StringVerbs::getAndDelete),
-            new Verb("getex", -2, READ_WRITE, StringVerbs::getAndExpire),
-            new Verb("delifeq", 3, READ_WRITE, StringVerbs::deleteIfEqual));
+            writer("getset", 3, EXCHANGES, STRING.event("set"), StringVerbs::getAndSet),
+            writer("getdel", 2, EXCHANGES, DELETION, StringVerbs::getAndDelete),
+            writer("getex", -2, EXCHANGES, StringVerbs::eventsOfGetAndExpire, StringVerbs::getAndExpire),
+            writer("delifeq", 3, EXCHANGES, DELETION, StringVerbs::deleteIfEqual));
 
     private StringVerbs() {}
+
+    private static Behavior behaviorOfSet(List<Bytes> words) {
+        try {
+            return words.size() <= 1
+                    ? OVERWRITES
+                    : StringOptions.parse(words.listIterator(1), true).behaviorOfSet();
+        } catch (CommandException _) {
+            return CHANGES;
+        }
+    }
+
+    private static List<KeyEvent> eventsOfSet(List<Bytes> words, Executed executed) {
+        if (executed.hasDeleted()) {
+            return List.of(KeyEvent.EXPIRED);
+        }
+        return StringOptions.parse(words.listIterator(1), true).amount() == null
+                ? List.of(KeyEvent.SET)
+                : SET_AND_EXPIRE;
+    }
+
+    private static List<KeyEvent> eventsOfGetAndExpire(List<Bytes> words, Executed executed) {
+        return StringOptions.parse(words.iterator(), false).amount() == null
+                ? List.of(KeyEvent.PERSIST)
+                : KeyVerbs.eventsOfExpire(executed);
+    }
 
     /** Without options it does not look at the key, which then need not be loaded. */
     private static Reply set(List<Bytes> words, Slot slot) {
@@ -62,7 +93,7 @@ final class StringVerbs {
     }
 
     private static Verb setExpiring(String name, ExpiryUnit unit) {
-        return new Verb(name, 4, WRITE, (words, slot) -> {
+        return writer(name, 4, OVERWRITES, (_, _) -> SET_AND_EXPIRE, (words, slot) -> {
             replace(slot, words.get(1), unit.millisOfPositive(words.getFirst(), slot.nowMillis(), name));
             return Reply.OK;
         });

@@ -1,8 +1,10 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.READ_WRITE;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.CHANGES;
+import static io.dotkv.commands.Behavior.EXCHANGES;
+import static io.dotkv.commands.EventClass.STRING;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import java.util.Arrays;
@@ -13,14 +15,19 @@ import java.util.Objects;
 final class SubstringVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb("strlen", 2, READ, (_, slot) -> Reply.of(bytesOf(slot).length)),
-            new Verb("append", 3, WRITE, (words, slot) -> write(slot, bytesOf(slot).length, words.getFirst())),
-            new Verb("getrange", 4, READ, SubstringVerbs::getRange),
-            new Verb("substr", 4, READ, SubstringVerbs::getRange),
-            new Verb("setrange", 4, WRITE, SubstringVerbs::setRange),
-            new Verb("getbit", 3, READ, SubstringVerbs::getBit),
-            new Verb("setbit", 4, READ_WRITE, SubstringVerbs::setBit),
-            new Verb("bitcount", -2, READ, SubstringVerbs::countBits));
+            reader("strlen", 2, (_, slot) -> Reply.of(bytesOf(slot).length)),
+            writer(
+                    "append",
+                    3,
+                    CHANGES,
+                    STRING.event("append"),
+                    (words, slot) -> write(slot, bytesOf(slot).length, words.getFirst())),
+            reader("getrange", 4, SubstringVerbs::getRange),
+            reader("substr", 4, SubstringVerbs::getRange),
+            writer("setrange", 4, CHANGES, STRING.event("setrange"), SubstringVerbs::setRange),
+            reader("getbit", 3, SubstringVerbs::getBit),
+            writer("setbit", 4, EXCHANGES, STRING.event("setbit"), SubstringVerbs::setBit),
+            reader("bitcount", -2, SubstringVerbs::countBits));
 
     private static final String BAD_OFFSET = "ERR bit offset is not an integer or out of range";
     private static final String BAD_BIT = "ERR bit is not an integer or out of range";

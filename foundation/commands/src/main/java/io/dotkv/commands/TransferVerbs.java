@@ -1,7 +1,9 @@
 package io.dotkv.commands;
 
-import static io.dotkv.commands.Verb.Effect.READ;
-import static io.dotkv.commands.Verb.Effect.WRITE;
+import static io.dotkv.commands.Behavior.FEEDS;
+import static io.dotkv.commands.Behavior.POPS;
+import static io.dotkv.commands.Verb.reader;
+import static io.dotkv.commands.Verb.writer;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
@@ -31,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class TransferVerbs {
 
     static final List<Verb> ALL = List.of(
-            new Verb(".describe", -2, READ, TransferVerbs::describe),
-            new Verb(".page", -5, READ, TransferVerbs::page),
-            new Verb(".pop", -4, Verb.Effect.READ_WRITE, TransferVerbs::pop),
-            new Verb(".load", -5, WRITE, TransferVerbs::load));
+            reader(".describe", -2, TransferVerbs::describe),
+            reader(".page", -5, TransferVerbs::page),
+            writer(".pop", -4, POPS, Verb.Events.NONE, TransferVerbs::pop),
+            writer(".load", -5, FEEDS, TransferVerbs::eventsOfLoad, TransferVerbs::load));
 
     private record Part(List<Element> elements, Bytes next) {
 
@@ -189,6 +191,14 @@ final class TransferVerbs {
             return Reply.of(triples.get(2).length());
         }
         return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot.id()));
+    }
+
+    /** A large value is written in parts. Only the first part, which replaces the key, has an event. */
+    private static List<KeyEvent> eventsOfLoad(List<Bytes> words, Executed executed) {
+        if (executed.hasDeleted()) {
+            return List.of(KeyEvent.DEL);
+        }
+        return Argument.integer(words.get(1)) == 0 ? List.of() : List.of(KeyEvent.RESTORE);
     }
 
     /** Returns the new size. */

@@ -2,14 +2,10 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
 import java.util.List;
+import java.util.function.Function;
 
-/**
- * What can be done with one key.
- *
- * @param name in lower case. One that begins with a dot is for DotKV's own use, and Redis clients cannot send it
- * @param arity the number of words with name and key; negative for at least so many
- */
-public record Verb(String name, int arity, Effect effect, Handler handler) {
+/** What can be done with one key. Each verb exists once, in {@link Verbs}. */
+public final class Verb {
 
     /** What a user must be allowed. */
     public enum Effect {
@@ -21,7 +17,7 @@ public record Verb(String name, int arity, Effect effect, Handler handler) {
 
     /** A pure function of its arguments. */
     @FunctionalInterface
-    public interface Handler {
+    interface Handler {
 
         /**
          * @param arguments the words after the key, as many as the arity allows
@@ -30,8 +26,74 @@ public record Verb(String name, int arity, Effect effect, Handler handler) {
         Reply run(List<Bytes> arguments, Slot slot);
     }
 
+    /** The keyspace notifications of a command that has changed its key. */
+    @FunctionalInterface
+    interface Events {
+
+        Events NONE = (_, _) -> List.of();
+        Events DELETION = (_, _) -> List.of(KeyEvent.DEL);
+
+        List<KeyEvent> of(List<Bytes> arguments, Executed executed);
+    }
+
+    private final String name;
+    private final int arity;
+    private final boolean writes;
+    private final Function<List<Bytes>, Behavior> behavior;
+    private final Events events;
+    private final Handler handler;
+
+    private Verb(String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
+        this.name = name;
+        this.arity = arity;
+        this.writes = behavior.apply(List.of()).effect != Effect.READ;
+        this.behavior = behavior;
+        this.events = events;
+        this.handler = handler;
+    }
+
+    static Verb reader(String name, int arity, Handler handler) {
+        return new Verb(name, arity, _ -> Behavior.READS, Events.NONE, handler);
+    }
+
+    static Verb writer(String name, int arity, Behavior behavior, Events events, Handler handler) {
+        return new Verb(name, arity, _ -> behavior, events, handler);
+    }
+
+    /** @param behavior takes any arguments, also malformed ones, and always gives a behavior that writes */
+    static Verb writer(
+            String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
+        return new Verb(name, arity, behavior, events, handler);
+    }
+
+    static Verb latch(String name, Handler handler) {
+        return new Verb(name, 2, _ -> Behavior.LATCHES, Events.NONE, handler);
+    }
+
+    /** In lower case. A name that begins with a dot is for DotKV's own use, and Redis clients cannot send it. */
+    public String name() {
+        return name;
+    }
+
+    /** The number of words with name and key; negative for at least so many. */
+    public int arity() {
+        return arity;
+    }
+
     public boolean writes() {
-        return effect != Effect.READ;
+        return writes;
+    }
+
+    Behavior behavior(List<Bytes> arguments) {
+        return behavior.apply(arguments);
+    }
+
+    Events events() {
+        return events;
+    }
+
+    Handler handler() {
+        return handler;
     }
 
     public boolean isInternal() {
@@ -41,5 +103,10 @@ public record Verb(String name, int arity, Effect effect, Handler handler) {
     /** Whether it takes so many words after the key. */
     public boolean takes(int arguments) {
         return arity < 0 ? arguments + 2 >= -arity : arguments + 2 == arity;
+    }
+
+    @Override
+    public String toString() {
+        return name;
     }
 }

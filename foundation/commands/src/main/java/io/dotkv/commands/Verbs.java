@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 public final class Verbs {
 
     /** Takes or renews the latch of its key, for a transaction, and replies with the replica's wall time. */
-    public static final Verb HOLD = new Verb(".hold", 2, Verb.Effect.READ, (_, slot) -> Reply.of(slot.nowMillis()));
+    public static final Verb HOLD = Verb.latch(".hold", (_, slot) -> Reply.of(slot.nowMillis()));
 
     /** The same with the latch of the key's {@code {tag}}, or of the key if it has none. */
-    public static final Verb HOLD_TAG = new Verb(".holdtag", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+    public static final Verb HOLD_TAG = Verb.latch(".holdtag", (_, _) -> Reply.OK);
 
     /** Gives up the latch of its key. */
-    public static final Verb RELEASE = new Verb(".release", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+    public static final Verb RELEASE = Verb.latch(".release", (_, _) -> Reply.OK);
 
     /** Gives up the latch that {@link #HOLD_TAG} took. */
-    public static final Verb RELEASE_TAG = new Verb(".releasetag", 2, Verb.Effect.READ, (_, _) -> Reply.OK);
+    public static final Verb RELEASE_TAG = Verb.latch(".releasetag", (_, _) -> Reply.OK);
 
     /**
      * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a stamp, which tells of
      * changes that were undone.
      */
-    public static final Verb VERSION = new Verb(
-            ".version", 2, Verb.Effect.READ, (_, slot) -> Reply.of(slot.state().version()));
+    public static final Verb VERSION =
+            Verb.reader(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
@@ -48,6 +48,9 @@ public final class Verbs {
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
     }
+
+    // The verbs of which other modules make commands.
+    public static final Verb LOAD = named(".load");
 
     private Verbs() {}
 

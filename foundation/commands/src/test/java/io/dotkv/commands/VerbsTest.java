@@ -8,6 +8,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.testkit.Seeds;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
@@ -59,6 +60,16 @@ class VerbsTest {
                         ? new MemoryValue()
                         : MemoryValue.decode(stored, key.value.expiresMillis(), Bytes.utf8("v")));
         Executed done = key.execute(command);
+        if (!command.readsOldValue()) {
+            TestedKey absent = new TestedKey();
+            assertThat(absent.execute(command)).as(verb).isEqualTo(done);
+        }
+        if (stored == null && (key.value.has(Kind.LIST) || key.value.has(Kind.SORTED_SET))) {
+            assertThat(command.wakesWaiters()).as(verb).isTrue();
+        }
+        if (done.effect() != Executed.Effect.NONE) {
+            assertThat(command.events(done)).as(verb).isNotEmpty();
+        }
         if (!verb.matches("spop|.rand.*")) {
             assertThat(copy.execute(command)).as(verb).isEqualTo(done);
             assertThat(copy.value.encode()).as(verb).isEqualTo(key.value.encode());
@@ -73,16 +84,37 @@ class VerbsTest {
 
     @Test
     void setAndZaddNeedTheRightToReadOnlyWithOptionsThatReveal() {
-        assertThat(Stream.of("set get", "set v ex 5 nx", "zadd gt ch 1 incr").map(VerbsTest::effectOf))
+        assertThat(Stream.of("set get", "set v ex 5 nx", "zadd gt ch 1 incr")
+                        .map(VerbsTest::commandOf)
+                        .map(Command::effect))
                 .containsOnly(Verb.Effect.WRITE);
-        assertThat(Stream.of("set v GET", "set v IfEq old", "zadd xx INCR 0 m").map(VerbsTest::effectOf))
+        assertThat(Stream.of("set v GET", "set v IfEq old", "zadd xx INCR 0 m")
+                        .map(VerbsTest::commandOf)
+                        .map(Command::effect))
                 .containsOnly(Verb.Effect.READ_WRITE);
     }
 
-    private static Verb.Effect effectOf(String line) {
+    @Test
+    void whatRemovesByPositionOrAddsToAScoreIsNotRepeatedAtAnotherReplica() {
+        assertThat(Stream.of("lpop", "spop", "zpopmax", "ltrim 0 1", "lrem 1 a", ".pop LIST 1", "zadd ch INCR 1 m")
+                        .map(VerbsTest::commandOf))
+                .noneMatch(Command::isRepeatable);
+        assertThat(Stream.of("get", "incr", "rpush a", "zadd 1 incr").map(VerbsTest::commandOf))
+                .allMatch(Command::isRepeatable);
+    }
+
+    @Test
+    void onlyAnUnconditionalSetIgnoresTheOldValue() {
+        assertThat(Stream.of("set nx", "set v PX 5", "setex 5 v").map(VerbsTest::commandOf))
+                .noneMatch(Command::readsOldValue);
+        assertThat(Stream.of("set v nx", "set v get", "set v keepttl", "set v pxat 1", "del")
+                        .map(VerbsTest::commandOf))
+                .allMatch(Command::readsOldValue);
+    }
+
+    private static Command commandOf(String line) {
         List<String> words = List.of(line.split(" ", -1));
-        return TestedKey.command(words.getFirst(), words.subList(1, words.size()))
-                .effect();
+        return TestedKey.command(words.getFirst(), words.subList(1, words.size()));
     }
 
     private Edit editOf(KeyState state, String verb, Object... arguments) {

@@ -1,16 +1,13 @@
 package io.dotkv.replication.command;
 
 import io.dotkv.commands.Command;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Refusal;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +17,6 @@ import org.jspecify.annotations.Nullable;
  * <p>It passes a replica over only if that is gone or cannot serve, never because it is slow. One thread at a time.
  */
 final class CommandRoute {
-
-    /** These remove what they find, so an attempt at another replica could remove more than the reply shows. */
-    private static final Set<String> BY_POSITION =
-            Set.of("lpop", "rpop", "spop", "zpopmin", "zpopmax", "ltrim", "lrem", "zremrangebyrank", ".pop");
 
     /** What follows a call that did not succeed. */
     enum Next {
@@ -50,20 +43,7 @@ final class CommandRoute {
     }
 
     boolean mayRunAt(NodeId node, Command command) {
-        return doubtful == 0
-                || node.equals(doubted)
-                || !(BY_POSITION.contains(command.verb().name()) || addsToScore(command));
-    }
-
-    /** Replicas give back a second attempt of an increment of an integer, but not of a score. */
-    private static boolean addsToScore(Command command) {
-        String verb = command.verb().name();
-        return verb.equals("zincrby")
-                || (verb.equals("zadd") && command.arguments().stream().anyMatch(CommandRoute::isIncr));
-    }
-
-    private static boolean isIncr(Bytes word) {
-        return word.length() == 4 && new String(word.array(), StandardCharsets.ISO_8859_1).equalsIgnoreCase("incr");
+        return doubtful == 0 || node.equals(doubted) || command.isRepeatable();
     }
 
     /** Whether a replica is to run commands although it may lack elements: no other has done better. */

@@ -163,10 +163,7 @@ public final class PendingCommands extends Timers.Alarm {
     }
 
     private boolean needsCatchUp(Topology topology, PartitionId partition, ReplicaClient replica, Command command) {
-        return !topology.isAlone(partition)
-                && !command.verb().equals(Verbs.HOLD)
-                && !command.verb().equals(Verbs.RELEASE)
-                && lag.mayLag(topology, partition, replica);
+        return !topology.isAlone(partition) && !command.isLatchOperation() && lag.mayLag(topology, partition, replica);
     }
 
     /** How many of the next commands go to this replica, as the first does. */

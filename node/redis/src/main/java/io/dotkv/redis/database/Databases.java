@@ -109,18 +109,11 @@ public final class Databases {
         }
         caller.confirmedBy(executed.copies());
         String verb = command.verb().name();
-        if (feeds(verb)) {
+        if (command.wakesWaiters()) {
             caller.fed(new Requester.Place(database, command.key().bytes()));
         }
         for (ChangeListener listener : listeners) {
             listener.changed(database, command, executed, origin == null ? verb : origin);
         }
-    }
-
-    private static boolean feeds(String verb) {
-        return switch (verb) {
-            case "lpush", "rpush", "zadd", "zincrby", ".load" -> true;
-            default -> false;
-        };
     }
 }

@@ -8,13 +8,6 @@ public final class EventLetters {
 
     static final char KEYSPACE = 'K';
     static final char KEYEVENT = 'E';
-    static final char GENERIC = 'g';
-    static final char STRING = '$';
-    static final char LIST = 'l';
-    static final char SET = 's';
-    static final char HASH = 'h';
-    static final char SORTED_SET = 'z';
-    static final char EXPIRED = 'x';
 
     /** What {@code A} stands for. The last three are evictions, streams and modules, which never happen here. */
     private static final String CLASSES = "g$lshzxetd";

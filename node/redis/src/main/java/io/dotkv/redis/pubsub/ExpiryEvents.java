@@ -2,6 +2,8 @@ package io.dotkv.redis.pubsub;
 
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.commands.EventClass;
+import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.redis.bus.Bus;
@@ -30,7 +32,7 @@ public final class ExpiryEvents implements ExpiryListener {
     public boolean wants(PartitionId partition) {
         ClusterView now = view;
         String letters = events.value();
-        if (now == null || !EventLetters.areOn(letters) || !EventLetters.has(letters, EventLetters.EXPIRED)) {
+        if (now == null || !EventLetters.areOn(letters) || !EventLetters.has(letters, EventClass.EXPIRED.letter())) {
             return false;
         }
         return now.agreement().stream()
@@ -43,6 +45,6 @@ public final class ExpiryEvents implements ExpiryListener {
 
     @Override
     public void expired(Bytes key, boolean isStrict) {
-        events.publish(isStrict ? 1 : 0, key, EventNames.EXPIRED);
+        events.publish(isStrict ? 1 : 0, key, KeyEvent.EXPIRED);
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.redis.pubsub;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.bus.Bus;
@@ -27,9 +28,9 @@ public record KeyspaceEvents(Bus bus) implements ChangeListener, ConfigParameter
         }
     }
 
-    void publish(int database, Bytes key, EventNames.KeyEvent event) {
+    void publish(int database, Bytes key, KeyEvent event) {
         String letters = bus.eventLetters();
-        if (!EventLetters.has(letters, event.letter())) {
+        if (!EventLetters.has(letters, event.eventClass().letter())) {
             return;
         }
         Bytes name = Bytes.utf8(event.name());

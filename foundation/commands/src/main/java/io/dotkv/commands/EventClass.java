@@ -1,0 +1,31 @@
+package io.dotkv.commands;
+
+import java.util.List;
+
+/** The classes of keyspace notifications, which are switched on one by one. */
+public enum EventClass {
+    GENERIC('g'),
+    STRING('$'),
+    LIST('l'),
+    SET('s'),
+    HASH('h'),
+    ZSET('z'),
+    EXPIRED('x');
+
+    private final char letter;
+
+    EventClass(char letter) {
+        this.letter = letter;
+    }
+
+    /** The letter of the class in {@code notify-keyspace-events}. */
+    public char letter() {
+        return letter;
+    }
+
+    /** The usual events of a verb: one of this class, and then {@code del} if the last element has gone. */
+    Verb.Events event(String name) {
+        KeyEvent event = new KeyEvent(this, name);
+        return (_, executed) -> executed.hasDeleted() ? List.of(event, KeyEvent.DEL) : List.of(event);
+    }
+}

@@ -1,0 +1,15 @@
+package io.dotkv.commands;
+
+/** A keyspace notification, under the name and in the class that Valkey gives it. */
+public record KeyEvent(EventClass eventClass, String name) {
+
+    public static final KeyEvent DEL = new KeyEvent(EventClass.GENERIC, "del");
+    public static final KeyEvent EXPIRED = new KeyEvent(EventClass.EXPIRED, "expired");
+
+    /** A whole value was stored. The command that has computed the value puts its own event in this place. */
+    public static final KeyEvent RESTORE = new KeyEvent(EventClass.GENERIC, "restore");
+
+    static final KeyEvent EXPIRE = new KeyEvent(EventClass.GENERIC, "expire");
+    static final KeyEvent PERSIST = new KeyEvent(EventClass.GENERIC, "persist");
+    static final KeyEvent SET = new KeyEvent(EventClass.STRING, "set");
+}
