@@ -29,7 +29,7 @@ PARALLEL := -T 1C
 BUF := npx --yes @bufbuild/buf@1.75.0
 
 MODULES := $(filter-out system-tests,$(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml))
-OF_PROGRAM := $(filter-out clients/testkit,$(MODULES))
+OF_PROGRAM := $(filter-out clients/testkit node-tests,$(MODULES))
 HOME_OF_PROGRAM := node-launcher/target/dotkv
 DISTRIBUTION := $(HOME_OF_PROGRAM)/lib/dotkv.jar
 SBOM := $(HOME_OF_PROGRAM)/sbom.cdx.json
@@ -201,7 +201,7 @@ model: jdk ## run the random model of the replica: RUNS=100000 runs of 200 steps
 
 .PHONY: fuzz
 fuzz: jdk ## fuzz each decoder for SECONDS=60 of CPU time (TARGETS=row,tokens selects some, SAVE=true updates their corpora)
-	$(MVN) $(QUIET) test -pl node-launcher -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='FuzzTest#aLongRun*' \
+	$(MVN) $(QUIET) test -pl node-tests -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='FuzzTest#aLongRun*' \
 	  -Ddotkv.fuzz.seconds=$(or $(SECONDS),60) -Ddotkv.fuzz.save=$(or $(SAVE),false) \
 	  $(if $(TARGETS),-Ddotkv.fuzz.targets=$(TARGETS))
 

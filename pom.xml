@@ -34,18 +34,23 @@
     <module>replication-service</module>
     <module>clients/java</module>
     <module>tools/cli</module>
+    <module>tools/transfer</module>
     <module>tools/bench</module>
     <module>node/server</module>
     <module>node/discovery</module>
     <module>node/security</module>
     <module>node/telemetry</module>
+    <module>node/kubernetes</module>
+    <module>node/bus</module>
     <module>node/redis</module>
     <module>node/http</module>
     <module>node/console</module>
     <module>node/logging</module>
+    <module>tools/demo</module>
     <module>simulation</module>
     <module>node-launcher</module>
     <module>clients/testkit</module>
+    <module>node-tests</module>
     <module>system-tests</module>
   </modules>
 
@@ -208,6 +213,26 @@
       <dependency>
         <groupId>io.dotkv</groupId>
         <artifactId>bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>transfer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>demo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>bus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dotkv</groupId>
+        <artifactId>kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

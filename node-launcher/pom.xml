@@ -32,12 +32,6 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
-      <artifactId>commands</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
       <artifactId>proto</artifactId>
     </dependency>
     <dependency>
@@ -89,6 +83,22 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>bench</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>transfer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>demo</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>bus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>kubernetes</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
@@ -145,28 +155,8 @@
       <artifactId>grpc-services</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -197,7 +187,7 @@
               </archive>
             </configuration>
           </execution>
-          <!-- What runs commands in the process of a test, for system-tests. -->
+          <!-- What runs commands in the process of a test, for node-tests and system-tests. -->
           <execution>
             <id>test-jar</id>
             <goals>

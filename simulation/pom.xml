@@ -60,6 +60,14 @@
       <artifactId>redis</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.dotkv</groupId>
+      <artifactId>cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

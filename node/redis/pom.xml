@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
+      <artifactId>bus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dotkv</groupId>
       <artifactId>server</artifactId>
     </dependency>
     <dependency>

@@ -11,7 +11,6 @@
   <description>The commands of dotkv that talk to a cluster</description>
 
   <properties>
-    <jedis.version>8.0.2</jedis.version>
     <jline.version>4.6.0</jline.version>
   </properties>
 
@@ -19,10 +18,6 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>kernel</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dotkv</groupId>
-      <artifactId>commands</artifactId>
     </dependency>
     <dependency>
       <groupId>io.dotkv</groupId>
@@ -43,26 +38,6 @@
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <version>${jedis.version}</version>
-      <exclusions>
-        <!-- For pools, the JSON module and tokens; an import uses plain connections. -->
-        <exclusion>
-          <groupId>org.apache.commons</groupId>
-          <artifactId>commons-pool2</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.json</groupId>
-          <artifactId>json</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>redis.clients.authentication</groupId>
-          <artifactId>redis-authx-core</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

@@ -1,6 +1,7 @@
 package io.dotkv.launcher;
 
 import io.dotkv.cli.api.Console;
+import io.dotkv.telemetry.live.OneLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -10,15 +10,17 @@ import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.arguments.Arguments;
+import io.dotkv.cli.arguments.EnvironmentDefaults;
+import io.dotkv.cli.arguments.OptionsFile;
 import io.dotkv.cli.shell.CommandLines;
-import io.dotkv.launcher.demo.DemoCommand;
+import io.dotkv.demo.DemoCommand;
 import io.dotkv.launcher.node.ClusterRecoverCommand;
-import io.dotkv.launcher.node.EnvironmentDefaults;
 import io.dotkv.launcher.node.HealthCommand;
 import io.dotkv.launcher.node.NodeCommand;
-import io.dotkv.launcher.node.OptionsFile;
-import io.dotkv.launcher.simulate.SimulateCommand;
 import io.dotkv.replication.backup.grpc.RestorableRows;
+import io.dotkv.simulation.cli.SimulateCommand;
+import io.dotkv.telemetry.live.OneLog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +43,7 @@ import picocli.CommandLine.Spec;
 public final class Dotkv implements Runnable, CommandLines {
     private static final List<Class<?>> COMMANDS = ImmutableList.<Class<?>>builder()
             .add(NodeCommand.class)
-            .addAll(Commands.OF_CLIENTS)
+            .addAll(ClientCommands.ALL)
             .add(DemoCommand.class, BenchCommand.class, FloorNodeCommand.class, SimulateCommand.class)
             .add(HealthCommand.class, CompletionCommand.class, VersionCommand.class, HelpCommand.class)
             .build();
@@ -67,7 +69,8 @@ public final class Dotkv implements Runnable, CommandLines {
             // Keys and values may begin with @; a node has options only, and takes them from files.
             boolean isNode = first.equals("node");
             List<Class<?>> needed = neededFor(typed);
-            Optional<Thread> warmUp = Commands.callNodes(needed) ? Optional.of(Connection.warmUp()) : Optional.empty();
+            Optional<Thread> warmUp =
+                    ClientCommands.callNodes(needed) ? Optional.of(Connection.warmUp()) : Optional.empty();
             CommandLine dotkv = commandLine(console, needed).setExpandAtFiles(isNode);
             warmUp.ifPresent(thread -> awaitBeforeCommand(dotkv, thread));
             List<String> all = isNode

@@ -49,6 +49,9 @@ class ArchitectureTest {
         "io.dotkv.client..",
         "io.dotkv.cli..",
         "io.dotkv.bench..",
+        "io.dotkv.transfer..",
+        "io.dotkv.demo..",
+        "io.dotkv.bus..",
         "io.dotkv.server..",
         "io.dotkv.security..",
         "io.dotkv.telemetry..",
@@ -69,6 +72,8 @@ class ArchitectureTest {
                             "io.dotkv.storage.identity..",
                             "io.dotkv.storage.api.provider..",
                             "io.dotkv.discovery..",
+                            "io.dotkv.kubernetes..",
+                            "io.dotkv.simulation.cli..",
                             "io.dotkv.testkit..",
                             "io.dotkv.engine.."))
             .toArray(String[]::new);
@@ -97,7 +102,7 @@ class ArchitectureTest {
     static final List<String> LAYERS = List.of("storage", "gossip", "cluster", "replication");
 
     /** What creates the implementations of layers. {@code node} is the package of {@code NodeAssembly}. */
-    private static final String COMPOSERS = "launcher node simulation";
+    private static final String COMPOSERS = "launcher kubernetes node simulation";
 
     /** For each package of a module, which others it may know. */
     private static final Map<String, String> BELOW = Map.ofEntries(
@@ -118,8 +123,12 @@ class ArchitectureTest {
             entry("client", "proto net"),
             entry("cli", "kernel commands proto net wire tls client"),
             entry("bench", "proto client cli"),
+            entry("transfer", "kernel commands net client cli"),
+            entry("demo", "kernel proto net server client cli"),
+            entry("bus", "kernel commands proto net wire cluster"),
+            entry("kubernetes", "kernel storage cluster replication"),
             entry("server", "kernel proto net wire tls"),
-            entry("redis", "kernel commands proto net wire tls storage cluster replication server security"),
+            entry("redis", "kernel commands proto net wire tls storage cluster replication bus server security"),
             entry("http", "kernel proto wire server"),
             entry("console", "server"),
             entry("discovery", "net wire tls"),
@@ -127,13 +136,14 @@ class ArchitectureTest {
             entry("telemetry", "kernel proto net wire tls storage gossip cluster replication server security"),
             entry(
                     "simulation",
-                    "kernel commands storage gossip cluster replication redis node engine.journal engine.memory engine.log"),
+                    "kernel commands storage gossip cluster replication bus redis node cli engine.journal engine.memory engine.log"),
             entry(
                     "launcher",
-                    "kernel commands redis http console proto net wire tls storage gossip cluster replication node client cli bench server discovery security telemetry simulation"));
+                    "kernel commands redis http console proto net wire tls storage gossip cluster replication node client cli bench transfer demo bus kubernetes server discovery security telemetry simulation"));
 
     /** They have only generated classes, a resource, or tests. */
-    private static final Set<String> WITHOUT_MAIN_SOURCES = Set.of("proto", "node/logging", "system-tests");
+    private static final Set<String> WITHOUT_MAIN_SOURCES =
+            Set.of("proto", "node/logging", "node-tests", "system-tests");
 
     private static String[] packages(String names) {
         return Stream.of(names.strip().split(" ", -1))
@@ -234,7 +244,7 @@ class ArchitectureTest {
     void commandsUseOnlyTheApiOfTheClient() {
         check(noClasses()
                 .that()
-                .resideInAnyPackage(packages("cli bench"))
+                .resideInAnyPackage(packages("cli bench transfer"))
                 .and()
                 .haveNameNotMatching(".*\\.Floor.*")
                 .should()
@@ -253,7 +263,7 @@ class ArchitectureTest {
                                 .anyMatch(
                                         used -> used.getTargetClass().getName().startsWith("picocli."))))
                 .should()
-                .resideInAnyPackage(packages("launcher cli bench"))
+                .resideInAnyPackage(packages("launcher cli bench transfer demo simulation.cli"))
                 .because("other modules are given settings, not options"));
     }
 

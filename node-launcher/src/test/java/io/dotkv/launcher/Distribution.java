@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The start script in the subfolder {@code dist} of a folder, with a jar that refers to the classes under test. */
-record Distribution(Path folder) {
-    static Distribution in(Path folder) throws IOException {
-        Path source = Path.of("src/main/dist");
+public record Distribution(Path folder) {
+    public static Distribution in(Path folder) throws IOException {
+        Path source = Repository.ROOT.resolve("node-launcher/src/main/dist");
         Path home = folder.resolve("dist");
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.toList()) {
@@ -44,7 +44,7 @@ record Distribution(Path folder) {
     }
 
     /** Starts lines of bash in the folder, with {@code dotkv} on the PATH. They write to the files out and err. */
-    Process start(String lines) throws IOException {
+    public Process start(String lines) throws IOException {
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", lines)
                 .directory(folder.toFile())
                 .redirectInput(new File("/dev/null"))
@@ -57,11 +57,11 @@ record Distribution(Path folder) {
         return shell.start();
     }
 
-    Run run(String lines) throws IOException, InterruptedException {
+    public Run run(String lines) throws IOException, InterruptedException {
         return ended(start(lines));
     }
 
-    Run ended(Process process) throws IOException, InterruptedException {
+    public Run ended(Process process) throws IOException, InterruptedException {
         try {
             assertThat(process.waitFor(300, TimeUnit.SECONDS)).isTrue();
         } finally {
@@ -74,7 +74,7 @@ record Distribution(Path folder) {
     }
 
     /** Writes a program. */
-    Path script(String name, String text) throws IOException {
+    public Path script(String name, String text) throws IOException {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
         return Files.setPosixFilePermissions(

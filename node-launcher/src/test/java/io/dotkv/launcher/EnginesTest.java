@@ -11,10 +11,10 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.simulated.CrashingEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ class EnginesTest {
     @Test
     void onlyEnginesAndProvidersUseTheClassesOfAnEngine() {
         DescribedPredicate<JavaClass> ofAnEngine = resideInAnyPackage("io.dotkv.engine..", "org.rocksdb..")
-                .or(belongToAnyOf(MemoryEngine.class))
+                .or(belongToAnyOf(HeapEngine.class))
                 .or(implement(EngineProvider.class));
         noClasses()
                 .that(not(ofAnEngine))
@@ -100,7 +100,8 @@ class EnginesTest {
                         .collect(Collectors.joining("|")),
                 Pattern.CASE_INSENSITIVE);
         List<String> spelling = new ArrayList<>();
-        Matcher modules = Pattern.compile("<module>(?!engines/|proto<|node/logging<|system-tests<)(.*)</module>")
+        Matcher modules = Pattern.compile(
+                        "<module>(?!engines/|proto<|node/logging<|node-tests<|system-tests<)(.*)</module>")
                 .matcher(Files.readString(Path.of("../pom.xml")));
         while (modules.find()) {
             try (Stream<Path> files = Files.walk(Path.of("..", modules.group(1), "src/main/java"))) {
@@ -112,6 +113,6 @@ class EnginesTest {
             }
         }
         // The test kit does not carry the native library of RocksDB, and looks for it among the jars of its user.
-        assertThat(spelling).containsExactlyInAnyOrder("EngineProvider.java", "MemoryEngine.java", "NodeJars.java");
+        assertThat(spelling).containsExactlyInAnyOrder("EngineProvider.java", "HeapEngine.java", "NodeJars.java");
     }
 }

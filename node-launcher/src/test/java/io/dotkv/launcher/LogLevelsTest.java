@@ -15,12 +15,16 @@ class LogLevelsTest {
         "launcher, security.Any",
         "launcher.security, security.Any",
         "launcher.security.AuditLog, security.AuditLog",
+        "launcher, kubernetes.PodStart",
+        "launcher.demo, demo.DemoAgent",
+        "launcher.kubernetes.PodVolume, kubernetes.PodVolume",
+        "redis.bus, bus.BusLink",
         "replication.request, replication.coordinate.Any"
     })
     void theNamesOfAReleaseSetTheLevelOfTheSameCode(String name, String logger) {
         LogLevels before = LogLevels.configured();
         try {
-            new LogLevels("warn," + name + "=debug").apply();
+            new LogLevels("warn," + name + "=debug,redis=error").apply();
             assertThat(LoggerFactory.getLogger("io.dotkv." + logger).isDebugEnabled())
                     .isTrue();
             assertThat(LoggerFactory.getLogger("io.dotkv.gossip.Any").isDebugEnabled())

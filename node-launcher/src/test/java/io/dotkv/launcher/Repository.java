@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 /** The files of the project, for tests that compare documents with the code. */
 public final class Repository {
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private Repository() {}
 
-    static List<Path> files(Predicate<Path> which) {
+    public static List<Path> files(Predicate<Path> which) {
         return sources(ROOT).filter(which).sorted().toList();
     }
 
@@ -38,7 +38,7 @@ public final class Repository {
         }
     }
 
-    static String text(Path file) {
+    public static String text(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException e) {
@@ -47,7 +47,7 @@ public final class Repository {
     }
 
     /** The text of all Java files that are not tests. */
-    static String mainCode() {
+    public static String mainCode() {
         return files(path -> path.toString().matches(".*/src/main/java/.*\\.java")).stream()
                 .map(Repository::text)
                 .collect(Collectors.joining());
@@ -65,7 +65,7 @@ public final class Repository {
     }
 
     /** The first group of each match. */
-    static Set<String> all(Pattern pattern, String text) {
+    public static Set<String> all(Pattern pattern, String text) {
         return pattern.matcher(text)
                 .results()
                 .map(match -> match.group(1))

@@ -37,14 +37,14 @@ public record Run(int exitCode, ByteString bytes, String err) {
     }
 
     /** Runs the program where a person sits at a terminal and types this. */
-    static Run atTerminal(String typed, String... arguments) {
+    public static Run atTerminal(String typed, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Run run = onto(out, ByteString.copyFromUtf8(typed), new Screen(true, true, true, 80), Map.of(), arguments);
         return new Run(run.exitCode, ByteString.copyFrom(out.toByteArray()), run.err);
     }
 
     /** Runs the program with this standard input and output. */
-    static Run onto(OutputStream out, ByteString in, String... arguments) {
+    public static Run onto(OutputStream out, ByteString in, String... arguments) {
         return onto(out, in, Screen.NONE, Map.of(), arguments);
     }
 

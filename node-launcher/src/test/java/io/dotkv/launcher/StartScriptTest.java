@@ -2,9 +2,9 @@ package io.dotkv.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cli.arguments.OptionsFile;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.launcher.node.NodeCommand;
-import io.dotkv.launcher.node.OptionsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -22,12 +22,12 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ final class CountingNodes {
         private Room room = Room.UNLIMITED;
 
         CountingEngine() {
-            super(new MemoryEngine());
+            super(new HeapEngine());
         }
 
         @Override

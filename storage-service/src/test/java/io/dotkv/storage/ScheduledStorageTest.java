@@ -21,7 +21,6 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.ScriptedEngine;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
@@ -30,6 +29,7 @@ import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.store.StorageRecord;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ class ScheduledStorageTest {
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final SimulatedTime.SimulatedProcess process = time.process();
-    private final ScriptedEngine engine = new ScriptedEngine(new MemoryEngine());
+    private final ScriptedEngine engine = new ScriptedEngine(new HeapEngine());
     private final MemoryIdentityStore identities = new MemoryIdentityStore();
     /** Whether the disk reports each write of the identity as failed. */
     private boolean failsIdentities;

@@ -29,13 +29,13 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.retry.WriteIdTable;
 import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class UnreadableRecordsTest {
     private int failedReads;
 
     UnreadableRecordsTest() {
-        Engine engine = new ForwardingEngine(new MemoryEngine()) {
+        Engine engine = new ForwardingEngine(new HeapEngine()) {
             @Override
             public byte @Nullable [] get(byte[] key) {
                 read(key);

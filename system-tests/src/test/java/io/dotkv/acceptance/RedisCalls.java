@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Until;
-import io.dotkv.launcher.redis.RespClient;
+import io.dotkv.launcher.RespClient;
 import io.dotkv.redis.Request;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.LinearHistory;

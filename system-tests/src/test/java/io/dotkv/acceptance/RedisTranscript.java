@@ -3,8 +3,8 @@ package io.dotkv.acceptance;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.dotkv.launcher.demo.ShellWords;
-import io.dotkv.launcher.redis.RespClient;
+import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 

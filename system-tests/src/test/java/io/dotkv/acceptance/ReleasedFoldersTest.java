@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
 import io.dotkv.kernel.system.DurableFile;
+import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.Run;
-import io.dotkv.launcher.redis.RespClient;
 import io.dotkv.proto.replication.v1.Consistency;
 import io.dotkv.proto.replication.v1.ScanRequest;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.dotkv.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.Ports;
-import io.dotkv.launcher.redis.RespClient;
+import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.cluster.v1.ClusterServiceGrpc;
 import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.Health;

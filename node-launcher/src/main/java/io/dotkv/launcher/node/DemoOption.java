@@ -3,7 +3,7 @@ package io.dotkv.launcher.node;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.launcher.demo.DemoLink;
+import io.dotkv.demo.DemoLink;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.dotkv.launcher.node;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.launcher.kubernetes.KubernetesApi;
-import io.dotkv.launcher.kubernetes.PodName;
-import io.dotkv.launcher.kubernetes.PodStart;
+import io.dotkv.kubernetes.KubernetesApi;
+import io.dotkv.kubernetes.PodName;
+import io.dotkv.kubernetes.PodStart;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.process.ParentWatch;
 import io.dotkv.cli.api.process.Signal;
 import io.dotkv.cli.api.process.Signals;
-import io.dotkv.launcher.kubernetes.PodSupervisor;
+import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly.ClusterStoppedException;
 import io.dotkv.replication.api.ReplicationStatus;

@@ -2,7 +2,6 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.net.HostPort;
-import io.dotkv.redis.bus.KeyWakeups;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
@@ -12,6 +11,7 @@ import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.port.SpoolSpace;
+import io.dotkv.redis.pubsub.KeyWakeups;
 import io.dotkv.redis.pubsub.KeyspaceEvents;
 import io.dotkv.redis.pubsub.PubSubCommands;
 import io.dotkv.redis.script.ScriptCommands;

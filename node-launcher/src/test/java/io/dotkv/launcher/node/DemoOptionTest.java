@@ -3,6 +3,8 @@ package io.dotkv.launcher.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.cli.arguments.EnvironmentDefaults;
+import io.dotkv.cli.arguments.OptionsFile;
 import io.dotkv.launcher.Run;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cli.arguments.EnvironmentDefaults;
 import io.dotkv.launcher.Repository;
 import java.nio.file.Path;
 import java.util.List;

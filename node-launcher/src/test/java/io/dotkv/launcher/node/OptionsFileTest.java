@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.arguments.EnvironmentDefaults;
+import io.dotkv.cli.arguments.OptionsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

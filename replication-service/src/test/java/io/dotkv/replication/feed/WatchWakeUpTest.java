@@ -21,7 +21,6 @@ import io.dotkv.replication.api.Watch;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.Retention;
@@ -29,6 +28,7 @@ import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -52,7 +52,7 @@ class WatchWakeUpTest {
     private final SimulatedProcess scheduler = time.process();
     private final StorageSettings usual = StorageSettings.defaults(StorageSettings.Durability.SYNC, 1);
     private final LocalStorage storage = new LocalStorage(
-            new MemoryEngine(),
+            new HeapEngine(),
             new MemoryIdentityStore(),
             usual.with(usual.replicas()
                     .with(new Retention(new TreeMap<>(Map.of(Bytes.utf8("retained"), 600_000L)), 0))),

@@ -12,11 +12,11 @@ import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class SingleNode implements AutoCloseable {
         throw new AssertionError(failure);
     });
     private final LocalStorage storage = new LocalStorage(
-            new MemoryEngine(),
+            new HeapEngine(),
             new MemoryIdentityStore(),
             StorageSettings.defaults(StorageSettings.Durability.SYNC, 1),
             new StoragePorts(CLOCK, new SeededRandom(1), "boot", new ThreadWorkers(), failure -> {

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
@@ -8,7 +9,6 @@ import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.keys.DataCommands;
-import io.dotkv.redis.keys.PeerBookmarks;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;

@@ -2,7 +2,6 @@ package io.dotkv.storage.simulated;
 
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * batches written since. One thread.
  */
 public final class CrashingEngine extends ForwardingEngine implements CrashableEngine {
-    private final MemoryEngine now;
-    private final MemoryEngine synced = new MemoryEngine();
+    private final HeapEngine now;
+    private final HeapEngine synced = new HeapEngine();
     private final List<Batch> unsynced = new ArrayList<>();
 
     private long reads;
 
     public CrashingEngine() {
-        this(new MemoryEngine());
+        this(new HeapEngine());
     }
 
-    private CrashingEngine(MemoryEngine now) {
+    private CrashingEngine(HeapEngine now) {
         super(now);
         this.now = now;
     }

@@ -12,7 +12,7 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingCursor;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -77,7 +77,7 @@ class OverlayTest {
         private final RandomSource random;
 
         CostlyEngine(RandomSource random) {
-            super(new MemoryEngine());
+            super(new HeapEngine());
             this.random = random;
         }
 

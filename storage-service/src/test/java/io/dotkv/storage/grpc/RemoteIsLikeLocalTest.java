@@ -20,11 +20,11 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.util.List;
 import java.util.Optional;
@@ -133,7 +133,7 @@ class RemoteIsLikeLocalTest {
 
     private static LocalStorage storage(int seed) {
         return new LocalStorage(
-                new MemoryEngine(),
+                new HeapEngine(),
                 new MemoryIdentityStore(),
                 StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
                 new StoragePorts(

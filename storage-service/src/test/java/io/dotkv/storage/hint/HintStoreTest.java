@@ -20,9 +20,9 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.ScriptedEngine;
 import io.dotkv.storage.shard.EngineHealth;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class HintStoreTest {
     private static final long OPEN = 12;
 
-    private final ScriptedEngine engine = new ScriptedEngine(new MemoryEngine());
+    private final ScriptedEngine engine = new ScriptedEngine(new HeapEngine());
     private final List<Throwable> fatal = new ArrayList<>();
     private final HintStore store = opened(open(engine));
 
@@ -93,7 +93,7 @@ class HintStoreTest {
         assertThat(store.fence(new Actor(2, 9))).isZero();
         assertThat(keep(OPEN, 3, 1)).isEqualTo(Outcome.done(1L));
 
-        HintStore other = opened(open(new MemoryEngine()));
+        HintStore other = opened(open(new HeapEngine()));
         assertThat(other.fence(new Actor(1, 3))).isZero();
         assertThat(other.keep(new Requests.KeepHint(OPEN, 3, put(1), "late", 0)))
                 .isInstanceOf(Outcome.Refused.class);

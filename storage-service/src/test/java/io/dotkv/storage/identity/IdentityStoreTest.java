@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.system.DurableFile;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class IdentityStoreTest {
     static Stream<IdentityStore> stores() {
         return Stream.of(
                 new MemoryIdentityStore(),
-                new EngineIdentityStore(new MemoryEngine()),
+                new EngineIdentityStore(new HeapEngine()),
                 new FileIdentityStore(folder.resolve("fresh").resolve("identity"), false));
     }
 

@@ -16,12 +16,12 @@ import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.ReplicaStart;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ class ReleasedReplicasTest {
     private static final Key KEY = Key.of("k");
     private static final ReleasedPartition RELEASED = new ReleasedPartition(ONLY, 3);
 
-    private final MemoryEngine engine = new MemoryEngine();
+    private final HeapEngine engine = new HeapEngine();
     private final ReleasedReplicas released = new ReleasedReplicas(engine);
     private final List<Runnable> turns = new ArrayList<>();
     private final Replica replica = opened();

@@ -31,7 +31,6 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.PartitionBallot;
@@ -41,6 +40,7 @@ import io.dotkv.storage.api.strict.Transaction;
 import io.dotkv.storage.api.strict.TransactionId;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.ports.StoragePorts;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ class RoomCheckTest {
     private volatile boolean isDiskFull;
     private long counter;
 
-    private final Engine engine = new ForwardingEngine(new MemoryEngine()) {
+    private final Engine engine = new ForwardingEngine(new HeapEngine()) {
         @Override
         public Room room() {
             return new Room(usedBytes, FULL, 300);

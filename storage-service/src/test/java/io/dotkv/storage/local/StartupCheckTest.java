@@ -6,19 +6,19 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.storage.StorageRig;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.ports.Workers;
 import io.dotkv.storage.replica.store.StorageRecord;
 import io.dotkv.storage.shard.EngineHealth;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class StartupCheckTest {
-    private final Engine engine = new MemoryEngine();
+    private final Engine engine = new HeapEngine();
     private final MemoryIdentityStore identities = new MemoryIdentityStore();
     private final SeededRandom random = new SeededRandom(1);
     private final SimulatedTime time = new SimulatedTime(1);

@@ -9,9 +9,9 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.RenewingPeers;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class PeerProgressTest {
     }
 
     private static PeerProgress progress() {
-        return new PeerProgress(new RenewingPeers(new MemoryEngine(), new EngineKeys(new PartitionId(0))));
+        return new PeerProgress(new RenewingPeers(new HeapEngine(), new EngineKeys(new PartitionId(0))));
     }
 
     @Test

@@ -2,14 +2,14 @@ package io.dotkv.storage.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.ScriptedEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import org.junit.jupiter.api.Test;
 
 class EngineHealthTest {
     private static final long MILLIS = 1_000_000;
 
-    private final ScriptedEngine engine = new ScriptedEngine(new MemoryEngine());
+    private final ScriptedEngine engine = new ScriptedEngine(new HeapEngine());
     private final EngineHealth health = new EngineHealth(engine, failure -> {});
 
     @Test

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.storage.api.Refusal;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.ScriptedEngine;
 import io.dotkv.storage.replica.Peer;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.system.ThreadDriver;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** How tasks cross between a shard's thread and an event loop, which the test plays. */
 class HandOverTest {
     private final Replica replica = new Peer(1).replica;
-    private final ScriptedEngine engine = new ScriptedEngine(new MemoryEngine());
+    private final ScriptedEngine engine = new ScriptedEngine(new HeapEngine());
     private final Queue<Runnable> loop = new ConcurrentLinkedQueue<>();
     private final List<String> news = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable Thread> shardThread = new AtomicReference<>();

@@ -17,12 +17,12 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.ports.Workers;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.system.ThreadWorkers;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -242,7 +242,7 @@ final class ShardBenchmark {
         private long rowWrites;
 
         HashEngine() {
-            super(new MemoryEngine());
+            super(new HeapEngine());
         }
 
         @Override

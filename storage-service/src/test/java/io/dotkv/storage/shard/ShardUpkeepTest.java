@@ -17,7 +17,6 @@ import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.ReplicaStart;
@@ -25,6 +24,7 @@ import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.RowFinder;
+import io.dotkv.storage.simulated.HeapEngine;
 import io.dotkv.storage.system.ThreadDriver;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ class ShardUpkeepTest {
     private static final Actor PEER = new Actor(2, 1);
     private static final int ROWS = 350;
 
-    private final MemoryEngine engine = new MemoryEngine();
+    private final HeapEngine engine = new HeapEngine();
     private final EngineHealth engineHealth = new EngineHealth(engine, failure -> {});
 
     /** A delta applied on the shard's thread. */

@@ -8,7 +8,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +59,7 @@ class LogModelTest {
         /** What a start may find: the state at the last sync, and those after it. */
         private final List<Engine.Snapshot> possible = new ArrayList<>();
 
-        private MemoryEngine model = new MemoryEngine();
+        private HeapEngine model = new HeapEngine();
         private @Nullable Held held;
 
         private record Held(Engine.Snapshot actual, Engine.Snapshot expected) {}
@@ -94,7 +94,7 @@ class LogModelTest {
                     .filter(any -> contentOf(any).equals(found))
                     .findFirst()
                     .orElseThrow(() -> new AssertionError("no state since the last sync is " + found));
-            model = new MemoryEngine();
+            model = new HeapEngine();
             LogRig.write(model, batch -> {
                 try (var keys = state.scan(new byte[0], SegmentLog.END_OF_KEYS)) {
                     while (keys.next()) {

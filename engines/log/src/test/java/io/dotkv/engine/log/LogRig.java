@@ -5,8 +5,8 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.api.engine.CopyReason;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ final class LogRig {
     final MemoryDisk disk;
     final List<CopyReason> copies = new ArrayList<>();
     LogSettings settings = TINY;
-    Supplier<Engine> index = MemoryEngine::new;
+    Supplier<Engine> index = HeapEngine::new;
 
     private final Queue<Runnable> background = new ArrayDeque<>();
 

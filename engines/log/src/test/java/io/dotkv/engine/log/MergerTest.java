@@ -9,8 +9,8 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.Room;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -161,7 +161,7 @@ class MergerTest {
     @Test
     void aFullIndexHoldsUpMergingOnlyWhenHalfOfItsReserveIsUsed() {
         AtomicLong usedBytes = new AtomicLong(1050);
-        rig.index = () -> new ForwardingEngine(new MemoryEngine()) {
+        rig.index = () -> new ForwardingEngine(new HeapEngine()) {
             @Override
             public String whyFull() {
                 return "full";

@@ -9,7 +9,7 @@ import io.dotkv.engine.journal.disk.Disk;
 import io.dotkv.engine.journal.disk.DiskFile;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +25,7 @@ class SegmentRecoveryTest {
         rig.settings = LogSettings.of(512);
         write(rig.open(), batch -> batch.put(KEY, KEY));
         rig.disk.restart();
-        LogPorts ports = new LogPorts(failingForTheSegment(call), new MemoryEngine(), _ -> {}, LogPorts.Copies.NONE, 7);
+        LogPorts ports = new LogPorts(failingForTheSegment(call), new HeapEngine(), _ -> {}, LogPorts.Copies.NONE, 7);
         assertThatThrownBy(() -> LogEngine.open(ports, rig.settings))
                 .isInstanceOf(EngineException.class)
                 .hasMessageContaining("try again");

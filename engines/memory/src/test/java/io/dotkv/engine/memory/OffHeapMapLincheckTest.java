@@ -2,7 +2,7 @@ package io.dotkv.engine.memory;
 
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.Arrays;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
@@ -118,7 +118,7 @@ class OffHeapMapLincheckTest {
     /** What is expected. */
     public static final class OnHeap extends Operations {
         public OnHeap() {
-            super(new MemoryEngine());
+            super(new HeapEngine());
         }
     }
 }

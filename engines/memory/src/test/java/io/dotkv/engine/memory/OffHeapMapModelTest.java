@@ -9,8 +9,8 @@ import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ class OffHeapMapModelTest {
     void itAndItsSnapshotsHoldWhatTheTreeHolds() {
         Seeds.run(1, random -> {
             try (OffHeapMap map = new OffHeapMap(1L << 30, 0, random.nextLong())) {
-                Engine tree = new MemoryEngine();
+                Engine tree = new HeapEngine();
                 List<Both> snapshots = new ArrayList<>();
                 for (int round = 0; round < 50; round++) {
                     change(map, tree, random);
@@ -71,7 +71,7 @@ class OffHeapMapModelTest {
                 .toList();
         Seeds.run(3, random -> {
             try (OffHeapMap map = new OffHeapMap(1L << 30, 0, random.nextLong())) {
-                Engine tree = new MemoryEngine();
+                Engine tree = new HeapEngine();
                 for (int end = 600; end < KEYS; end += random.nextInt(600)) {
                     Engine.Batch batch = new Engine.Batch();
                     byte[] value = {(byte) end};

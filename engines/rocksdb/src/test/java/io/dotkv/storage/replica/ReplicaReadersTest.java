@@ -18,10 +18,10 @@ import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.DamagedRowException;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ class ReplicaReadersTest {
     @ParameterizedTest
     @MethodSource("changes")
     void everyReadPairsARowWithTheClockThatBelongsToIt(Staging change) throws Exception {
-        hammer(new MemoryEngine(), 20_000, change);
+        hammer(new HeapEngine(), 20_000, change);
         try (Engine engine = new RocksProvider().open(EngineSettings.in(folder.resolve("engine")))) {
             hammer(engine, 5_000, change);
         }
@@ -63,7 +63,7 @@ class ReplicaReadersTest {
 
     @Test
     void aRowWhoseBatchFailedAfterItWasWrittenIsRefusedAtOnce() throws Exception {
-        Engine engine = new MemoryEngine();
+        Engine engine = new HeapEngine();
         Replica replica = open(engine);
         for (long counter = 1; counter <= KEYS; counter++) {
             overwrite(replica, counter);

@@ -2,6 +2,8 @@ package io.dotkv.redis.keys;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.dotkv.bus.PeerBookmarks;
+import io.dotkv.bus.PeerBookmarks.Cursor;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Glob;
@@ -12,7 +14,6 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.keys.KeyListing.KeyPage;
-import io.dotkv.redis.keys.PeerBookmarks.Cursor;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Session;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;

@@ -1,12 +1,12 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.bus.Bus;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.redis.bus.Bus;
 import io.dotkv.storage.api.ExpiryListener;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.bus.Topic;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.bus.v1.Space;
-import io.dotkv.redis.bus.Topic;
 import io.dotkv.replication.api.Access;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.bus.Bus;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.bus.Bus;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.database.ChangeListener;
 import io.dotkv.redis.session.Session;

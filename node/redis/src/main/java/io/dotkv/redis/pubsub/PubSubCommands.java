@@ -1,5 +1,7 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.bus.Bus;
+import io.dotkv.bus.Topic;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Glob;
@@ -7,8 +9,6 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.bus.Bus;
-import io.dotkv.redis.bus.Topic;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;

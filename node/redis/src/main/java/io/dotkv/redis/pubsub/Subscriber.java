@@ -1,11 +1,11 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.bus.Bus;
+import io.dotkv.bus.Topic;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.bus.Bus;
-import io.dotkv.redis.bus.Topic;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.session.Session;
 import java.util.ArrayList;

@@ -1,5 +1,5 @@
 /**
- * Publish and subscribe for Redis clients, on the {@link io.dotkv.redis.bus.Bus}.
+ * Publish and subscribe for Redis clients, on the {@link io.dotkv.bus.Bus}.
  * {@link io.dotkv.redis.pubsub.PubSubCommands} adds the commands. The subscriptions of a connection are its
  * {@code Subscriber}, whose {@code Inbox} brings messages to its thread. {@code ChannelAccess} says who may see what.
  *

@@ -2,6 +2,8 @@ package io.dotkv.redis.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.bus.Bus;
+import io.dotkv.bus.BusPorts;
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
@@ -14,11 +16,9 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.bus.Bus;
-import io.dotkv.redis.bus.BusPorts;
-import io.dotkv.redis.bus.KeyWakeups;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.pubsub.KeyWakeups;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;

@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
@@ -13,7 +14,6 @@ import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.keys.DataCommands;
-import io.dotkv.redis.keys.PeerBookmarks;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;

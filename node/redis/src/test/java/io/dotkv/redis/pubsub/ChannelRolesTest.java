@@ -2,6 +2,9 @@ package io.dotkv.redis.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.bus.Bus;
+import io.dotkv.bus.BusPorts;
+import io.dotkv.bus.Topic;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
@@ -12,9 +15,6 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.bus.Bus;
-import io.dotkv.redis.bus.BusPorts;
-import io.dotkv.redis.bus.Topic;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.session.CommandSpec;

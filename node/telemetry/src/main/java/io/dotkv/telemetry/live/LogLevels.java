@@ -3,6 +3,7 @@ package io.dotkv.telemetry.live;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import com.google.common.base.Splitter;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -59,9 +60,12 @@ public record LogLevels(String text) {
         context.getLoggerList().stream()
                 .filter(logger -> logger.getName().startsWith(OWN + "."))
                 .forEach(logger -> logger.setLevel(null));
-        exceptions(text)
-                .forEach((name, its) -> LoggerNames.of(name)
-                        .forEach(logger -> context.getLogger(logger).setLevel(Level.toLevel(its))));
+        // An alias of several packages comes first, so that the level of one of them wins.
+        exceptions(text).entrySet().stream()
+                .map(each -> Map.entry(LoggerNames.of(each.getKey()), Level.toLevel(each.getValue())))
+                .sorted(Comparator.comparingInt(each -> -each.getKey().size()))
+                .forEach(each ->
+                        each.getKey().forEach(name -> context.getLogger(name).setLevel(each.getValue())));
     }
 
     @Override

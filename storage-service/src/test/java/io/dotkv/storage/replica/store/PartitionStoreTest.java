@@ -19,8 +19,8 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.replica.CountingView;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ class PartitionStoreTest {
     private static final Actor FIRST = new Actor(1, 1);
     private static final Actor SECOND = new Actor(2, 7);
 
-    private final MemoryEngine engine = new MemoryEngine();
+    private final HeapEngine engine = new HeapEngine();
     private final PartitionStore store = new PartitionStore(new PartitionId(0x01ff));
 
     @Test
@@ -137,7 +137,7 @@ class PartitionStoreTest {
     @Test
     void anyClockIsReadBackWhateverPartOfItIsInTheCheckpoint() {
         Seeds.run(300, random -> {
-            MemoryEngine fresh = new MemoryEngine();
+            HeapEngine fresh = new HeapEngine();
             DotSet clock = Samples.dotSet(random);
             DotSet inCheckpoint = clock.intersect(Samples.dotSet(random)).union(clock.wholeBoots());
             Engine.Batch batch = new Engine.Batch();

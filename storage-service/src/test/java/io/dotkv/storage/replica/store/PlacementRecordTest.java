@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import org.junit.jupiter.api.Test;
 
 class PlacementRecordTest {
-    private final MemoryEngine engine = new MemoryEngine();
+    private final HeapEngine engine = new HeapEngine();
     private final EngineKeys keys = new PartitionStore(new PartitionId(3)).keys();
 
     private void write(PlacementRecord record) {

@@ -10,7 +10,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RowCacheTest extends EngineContract {
-    private final MemoryEngine stored = new MemoryEngine();
+    private final HeapEngine stored = new HeapEngine();
     private final Behind behind = new Behind();
 
     @AutoClose

@@ -6,7 +6,7 @@ import io.dotkv.engine.journal.disk.SystemDisk;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -45,7 +45,7 @@ class EventFilesBenchmark {
     void costOfAPut(@TempDir Path folder) throws IOException {
         int checkpoints = Integer.getInteger("dotkv.names", 20_000_000) / PUTS;
         EventSettings settings = EventSettings.of((long) Integer.getInteger("dotkv.filterMib", 32) << 20);
-        Engine behind = new ForwardingEngine(new MemoryEngine()) {
+        Engine behind = new ForwardingEngine(new HeapEngine()) {
             @Override
             public boolean isDurable() {
                 return true;

@@ -8,8 +8,8 @@ import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +45,7 @@ class EventFilesModelTest {
         /** What a crash may leave, from the last synced state on. */
         private final List<Engine.Snapshot> possible = new ArrayList<>();
 
-        private MemoryEngine expected = new MemoryEngine();
+        private HeapEngine expected = new HeapEngine();
 
         Model(RandomSource random) {
             this.random = random;
@@ -131,7 +131,7 @@ class EventFilesModelTest {
                     all.put(cursor.key(), cursor.value());
                 }
             }
-            expected = new MemoryEngine();
+            expected = new HeapEngine();
             expected.write(all, true);
             possible.clear();
             possible.add(state);

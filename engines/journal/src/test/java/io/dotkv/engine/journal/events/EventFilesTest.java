@@ -10,9 +10,9 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineContract;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.replica.store.EngineKeys;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -32,7 +32,7 @@ class EventFilesTest extends EngineContract {
 
     @Override
     protected Engine open() {
-        return EventFiles.open(new MemoryEngine(), rig.disk, EventSettings.tiny());
+        return EventFiles.open(new HeapEngine(), rig.disk, EventSettings.tiny());
     }
 
     private static byte[] name(int generation, long number) {
@@ -79,7 +79,7 @@ class EventFilesTest extends EngineContract {
     @Test
     void theEngineBehindGetsNeitherEventsNorTheirRangesAndASortedBatchStaysSorted() {
         List<String> seen = new ArrayList<>();
-        Engine behind = new ForwardingEngine(new MemoryEngine()) {
+        Engine behind = new ForwardingEngine(new HeapEngine()) {
             @Override
             public void write(Batch batch, boolean sync) {
                 if (batch.isSorted()) {
@@ -125,7 +125,7 @@ class EventFilesTest extends EngineContract {
     @Test
     void readersSeeEventsExactlyWhenTheEngineBehindShowsTheRowsOfTheirBatch() {
         AtomicReference<Runnable> look = new AtomicReference<>(() -> {});
-        Engine behind = new ForwardingEngine(new MemoryEngine()) {
+        Engine behind = new ForwardingEngine(new HeapEngine()) {
             @Override
             public void write(Batch batch, boolean sync) {
                 look.get().run();
@@ -184,7 +184,7 @@ class EventFilesTest extends EngineContract {
     @Test
     void aSnapshotReadsFilesThatAreDeletedAndFiltersBeyondTheShareAreMapped(@TempDir Path folder) {
         try (SystemDisk disk = SystemDisk.lock(folder);
-                Engine engine = EventFiles.open(new MemoryEngine(), disk, EventSettings.of(10_000))) {
+                Engine engine = EventFiles.open(new HeapEngine(), disk, EventSettings.of(10_000))) {
             for (int generation : List.of(1, 2)) {
                 write(engine, to -> IntStream.range(0, 2000).forEach(each -> to.put(name(generation, each), VALUE)));
             }
@@ -200,7 +200,7 @@ class EventFilesTest extends EngineContract {
 
     @Test
     void aReaderFindsEveryLiveNameWhileRunsAreMergedAndFiltersFreed() {
-        Engine engine = EventFiles.open(new MemoryEngine(), rig.disk, new EventSettings(20_000, 512, 2, 4000, 8));
+        Engine engine = EventFiles.open(new HeapEngine(), rig.disk, new EventSettings(20_000, 512, 2, 4000, 8));
         AtomicBoolean isDone = new AtomicBoolean();
         write(engine, batch -> batch.put(name(99, 0), VALUE));
         Runnable reads = () -> {
@@ -227,7 +227,7 @@ class EventFilesTest extends EngineContract {
 
     @Test
     void behindAnEngineInMemoryOnlyTheCloseSyncsAndItTellsWhenThatFails() {
-        MemoryEngine behind = new MemoryEngine();
+        HeapEngine behind = new HeapEngine();
         try (Engine engine = EventFiles.open(behind, rig.disk, EventSettings.tiny())) {
             write(engine, true, batch -> batch.put(log(0, 1), VALUE));
         }

@@ -10,9 +10,9 @@ import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -83,7 +83,7 @@ class EventRecoveryTest {
     @Test
     void theMigrationAsksForTheSpaceBack() {
         List<String> reclaimed = new ArrayList<>();
-        Engine behind = new ForwardingEngine(new MemoryEngine()) {
+        Engine behind = new ForwardingEngine(new HeapEngine()) {
             @Override
             public void reclaim(byte[] from, byte[] to) {
                 assertThat(EventRig.entries(this, from, to)).isEmpty();
@@ -133,7 +133,7 @@ class EventRecoveryTest {
     }
 
     private static Engine.Snapshot filled(int events) {
-        MemoryEngine engine = new MemoryEngine();
+        HeapEngine engine = new HeapEngine();
         fill(engine, events);
         return engine.snapshot();
     }

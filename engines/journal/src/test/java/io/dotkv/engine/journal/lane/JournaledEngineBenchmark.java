@@ -5,7 +5,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Locale;
@@ -24,7 +24,7 @@ public final class JournaledEngineBenchmark {
     public static void main(String[] arguments) {
         SimulatedTime time = new SimulatedTime(1);
         JournalPorts ports = new JournalPorts(new MemoryDisk(new SeededRandom(1)), time, time, new SeededRandom(1));
-        Engine dropping = new ForwardingEngine(new MemoryEngine()) {
+        Engine dropping = new ForwardingEngine(new HeapEngine()) {
             @Override
             public void write(Batch batch, boolean sync) {
                 batch.applyTo(new Changes() {

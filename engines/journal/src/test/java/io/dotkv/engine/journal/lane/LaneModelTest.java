@@ -12,8 +12,8 @@ import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +30,7 @@ class LaneModelTest {
         Seeds.run(Soak.size(12, 2_000), random -> {
             try (LaneRig rig = new LaneRig(random)) {
                 Engine engine = rig.open(1 + random.nextInt(3), 8192 << random.nextInt(4));
-                Engine model = new MemoryEngine();
+                Engine model = new HeapEngine();
                 List<Pair> snapshots = new ArrayList<>(List.of(new Pair(engine.snapshot(), model.snapshot())));
                 for (int step = 0; step < 150; step++) {
                     Engine.Batch batch = draw(random, random.nextInt(PARTITIONS), random.nextInt(20) == 0);
@@ -88,7 +88,7 @@ class LaneModelTest {
     void aCrashLeavesOfEachPartitionAPrefixOfItsBatchesWithAllThatWereSynced() {
         Seeds.run(Soak.size(25, 5_000), random -> {
             try (LaneRig rig = new LaneRig(random)) {
-                List<Engine.Snapshot> possible = new ArrayList<>(List.of(new MemoryEngine().snapshot()));
+                List<Engine.Snapshot> possible = new ArrayList<>(List.of(new HeapEngine().snapshot()));
                 int[] synced = new int[PARTITIONS];
                 for (int life = 0; life < 6; life++) {
                     rig.disk.crashAfter(random.nextInt(random.nextInt(2) == 0 ? 40 : 200));
@@ -124,7 +124,7 @@ class LaneModelTest {
 
     private static void writeUntilCrash(
             RandomSource random, LaneRig rig, Engine engine, List<Engine.Snapshot> possible, int[] synced) {
-        Engine model = new MemoryEngine();
+        Engine model = new HeapEngine();
         LaneRig.write(model, false, found -> {
             try (Cursor cursor = engine.scan(key(0, 0), key(PARTITIONS, 0))) {
                 while (cursor.next()) {

@@ -11,9 +11,9 @@ import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.api.engine.View;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ final class LaneRig implements AutoCloseable {
     static final long SECOND = 1_000_000_000L;
 
     final MemoryDisk disk;
-    final MemoryEngine stored = new MemoryEngine();
+    final HeapEngine stored = new HeapEngine();
     final SimulatedTime time = new SimulatedTime(1);
 
     /** What the engine behind was asked to give back, and how much it was told is deleted. */

@@ -10,10 +10,10 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.MemoryEngine;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.replica.CountingView;
+import io.dotkv.storage.simulated.HeapEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -38,7 +38,7 @@ class RowFinderModelTest {
     @ValueSource(booleans = {false, true})
     void scansMatchTheModel(boolean onDisk, @TempDir Path folder) {
         try (Engine engine =
-                onDisk ? new RocksProvider().open(EngineSettings.in(folder.resolve("db"))) : new MemoryEngine()) {
+                onDisk ? new RocksProvider().open(EngineSettings.in(folder.resolve("db"))) : new HeapEngine()) {
             List<List<Key>> partitions = List.of(keys(60), keys(0), keys(3), keys(200));
             for (int number = 0; number < partitions.size(); number++) {
                 put(engine, number, partitions.get(number));
@@ -58,7 +58,7 @@ class RowFinderModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aWalkTakesNoStepAmongTheReservedKeys(boolean isReverse) {
-        Engine engine = new MemoryEngine();
+        Engine engine = new HeapEngine();
         List<Key> neighbours = List.of(key("ff00646b76"), key("ff00646b7601"));
         List<Key> reserved = IntStream.range(0, 500)
                 .mapToObj(number -> key("ff00646b7600" + HEX.toHexDigits(number)))

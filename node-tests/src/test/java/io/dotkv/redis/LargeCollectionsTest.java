@@ -1,0 +1,116 @@
+package io.dotkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.client.DotKv;
+import io.dotkv.kernel.Key;
+import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.node.SharedNode;
+import io.dotkv.storage.api.Partitioning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Far ranks, and the calls for data types on collections that have element rows. */
+@Tag("integration")
+@ExtendWith(SharedNode.class)
+class LargeCollectionsTest {
+
+    @Test
+    void farRanksStayExactWhileTheSetChanges() {
+        Random random = new Random(1);
+        TreeSet<Integer> scores = new TreeSet<>();
+        try (RespClient redis = SharedNode.redis()) {
+            // The first members stay inline.
+            add(redis, scores, random, 40);
+            add(redis, scores, random, 1_600);
+            for (int round = 0; round < 30; round++) {
+                add(redis, scores, random, 5);
+                List<Integer> sorted = new ArrayList<>(scores);
+                int gone = sorted.remove(/* index */ random.nextInt(sorted.size()));
+                scores.remove(gone);
+                redis.call("ZREM", "z", "m" + gone);
+                int rank = random.nextInt(sorted.size());
+                int low = random.nextInt(sorted.size() / 4);
+
+                assertThat(redis.text("ZRANK", "z", "m" + sorted.get(rank))).isEqualTo("" + rank);
+                assertThat(redis.text("ZRANGE", "z", rank, rank)).isEqualTo("[m" + sorted.get(rank) + "]");
+                assertThat(redis.text("ZCOUNT", "z", sorted.get(low), sorted.get(rank)))
+                        .isEqualTo("" + Math.max(0, rank - low + 1));
+                assertThat(redis.text("ZREVRANGEBYSCORE", "z", "+inf", sorted.get(low), "LIMIT", rank, 1))
+                        .isEqualTo(
+                                rank < sorted.size() - low
+                                        ? "[m" + sorted.reversed().get(rank) + "]"
+                                        : "[]");
+            }
+        }
+    }
+
+    private static void add(RespClient redis, Set<Integer> scores, Random random, int count) {
+        List<Object> words = new ArrayList<>(List.of("ZADD", "z"));
+        random.ints(count, 0, 1_000_000).forEach(score -> {
+            scores.add(score);
+            words.addAll(List.of(score, "m" + score));
+        });
+        redis.call(words.toArray());
+    }
+
+    @Test
+    void theContextOfAnotherKeyDoesNotHideElements() {
+        Partitioning partitioning = new Partitioning(16);
+        String neighbour = IntStream.range(0, 1_000)
+                .mapToObj(Integer::toString)
+                .filter(key -> partitioning.partitionOf(Key.of(key)).equals(partitioning.partitionOf(Key.of("s"))))
+                .findFirst()
+                .orElseThrow();
+        try (RespClient redis = SharedNode.redis();
+                DotKv db = DotKv.connect(SharedNode.endpoint().toString())) {
+            redis.call(Stream.concat(
+                            Stream.of("SADD", "s"), IntStream.range(0, 100).boxed())
+                    .toArray());
+            db.keys().delete("s", db.keys().get(neighbour).context());
+
+            assertThat(redis.text("SCARD", "s")).isEqualTo("100");
+        }
+    }
+
+    @Test
+    void aKeyWithTwoTypesIsNotRenamed() {
+        try (RespClient redis = SharedNode.redis();
+                DotKv db = DotKv.connect(SharedNode.endpoint().toString())) {
+            redis.call("SET", "both", "text");
+            db.types().addElement("both", "member");
+
+            assertThat(redis.text("RENAME", "both", "other")).startsWith("-ERR the key holds several types");
+            assertThat(redis.text("GET", "both")).isEqualTo("text");
+        }
+    }
+
+    @Test
+    void updatesAndDeletesReachElementRows() {
+        Object[] add = Stream.concat(
+                        Stream.of("SADD", "s"), IntStream.range(0, 100).boxed())
+                .toArray();
+        try (RespClient redis = SharedNode.redis();
+                DotKv db = DotKv.connect(SharedNode.endpoint().toString())) {
+            redis.call(add);
+            db.types().removeElement("s", "7");
+            db.types().addElement("s", "new");
+            db.types().addElement("s", "8");
+            assertThat(redis.text("SMISMEMBER", "s", 7, 8, "new")).isEqualTo("[0, 1, 1]");
+            assertThat(redis.text("SCARD", "s")).isEqualTo("100");
+
+            db.keys().delete("s");
+            assertThat(redis.text("EXISTS", "s")).isEqualTo("0");
+            assertThat(redis.text(add)).isEqualTo("100");
+            assertThat(redis.text("SISMEMBER", "s", "new")).isEqualTo("0");
+        }
+    }
+}

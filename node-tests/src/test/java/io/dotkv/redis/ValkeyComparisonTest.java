@@ -1,0 +1,102 @@
+package io.dotkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.MemoryValue;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.commands.testkit.CommandForms;
+import io.dotkv.commands.testkit.RandomCommands;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.kernel.testkit.Soak;
+import io.dotkv.launcher.RespClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Seeded random commands get the same replies from DotKV as from a real Valkey. */
+@Tag("integration")
+class ValkeyComparisonTest {
+
+    @Test
+    void theVerbsOnKeysInMemoryReplyAsValkeyDoes(@TempDir Path directory) throws IOException {
+        try (ValkeyServer server = ValkeyServer.start(directory);
+                RespClient valkey = server.client()) {
+            valkey.call("HELLO", 3);
+            Seeds.run(1, random -> {
+                Map<String, MemoryValue> keys = new HashMap<>();
+                RandomCommands commands = new RandomCommands(random.fork(), "k:", CommandForms.ONE_KEY);
+                assertThat(new ReplyComparison(valkey, true, words -> inMemory(keys, words, random))
+                                .differences(commands, Soak.size(1_500, 60_000)))
+                        .isEmpty();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "0, 3", "1, 2", "1, 3"})
+    void threeNodesInTurnReplyAsValkeyDoes(int database, int protocol, @TempDir Path directory) throws IOException {
+        List<String> forms = Stream.concat(CommandForms.ONE_KEY.stream(), CommandForms.SEVERAL_KEYS.stream())
+                // The expiry of a strict key moves by the time that its write takes, so equal times do not stay equal.
+                .map(form -> database == 1 && form.contains("expireat") ? form.replace("|gt|lt", "") : form)
+                .toList();
+        try (ValkeyServer server = ValkeyServer.start(directory);
+                RespClient valkey = server.client();
+                RespClient first = RedisNodes.shared().client(0);
+                RespClient second = RedisNodes.shared().client(1);
+                RespClient third = RedisNodes.shared().client(2)) {
+            for (RespClient client : List.of(valkey, first, second, third)) {
+                client.call("HELLO", protocol);
+                assertThat(client.text("SELECT", database)).isEqualTo("OK");
+            }
+            List<RespClient> nodes = List.of(first, second, third);
+            Seeds.run(1, random -> {
+                RandomSource own = new SeededRandom(random.nextLong() + 10L * database + protocol);
+                RandomCommands commands = new RandomCommands(own, "{compared" + database + protocol + "}", forms);
+                assertThat(new ReplyComparison(
+                                        valkey,
+                                        database == 0,
+                                        words -> ReplyComparison.ask(nodes.get(random.nextInt(3)), words))
+                                .differences(commands, Soak.size(200, 5_000)))
+                        .isEmpty();
+            });
+        }
+    }
+
+    private static Reply inMemory(Map<String, MemoryValue> keys, List<String> words, RandomSource random) {
+        if (words.size() < 2) {
+            return CommandException.arity(words.getFirst()).reply();
+        }
+        Command command = new Command(
+                Verbs.named(words.getFirst()),
+                new Key(Bytes.utf8(words.get(1))),
+                words.stream().skip(2).map(Bytes::utf8).toList());
+        return inResp3(keys.computeIfAbsent(words.get(1), _ -> new MemoryValue())
+                .run(command, System.currentTimeMillis(), new CommandId(random.nextLong(), random.nextLong()), 1 << 20)
+                .reply());
+    }
+
+    private static Reply inResp3(Reply reply) {
+        if (reply instanceof Reply.Items(Reply.Shape shape, List<Reply> items) && shape == Reply.Shape.PAIRS) {
+            return Reply.array(
+                    Lists.partition(items, 2).stream().map(Reply::array).toList());
+        }
+        return reply instanceof Reply.Nil ? Reply.NIL : reply;
+    }
+}

@@ -1,0 +1,88 @@
+package io.dotkv.redis;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.dotkv.kernel.testkit.Ports;
+import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.RespClient;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A process of {@code valkey-server} on loopback, which stores nothing. */
+final class ValkeyServer implements AutoCloseable {
+
+    private static final String MISSING = "The comparison with Valkey is skipped: valkey-server 9.1 is not on the PATH."
+            + " conda-forge has it, and .ci/run installs it.";
+
+    private final Process process;
+    private final int port;
+
+    private ValkeyServer(Process process, int port) {
+        this.process = process;
+        this.port = port;
+    }
+
+    /** Skips the test where the program is missing, or has a version with other replies. */
+    static ValkeyServer start(Path directory) throws IOException {
+        Optional<Path> program = Stream.of(
+                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .map(folder -> Path.of(folder, "valkey-server"))
+                .filter(path -> Files.isExecutable(path) && versionOf(path).contains(" v=9.1."))
+                .findFirst();
+        if (program.isEmpty()) {
+            System.err.println(MISSING);
+        }
+        assumeTrue(program.isPresent(), MISSING);
+        int port = Ports.free(1);
+        Process process = new ProcessBuilder(
+                        program.orElseThrow().toString(), "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("valkey.log").toFile())
+                .start();
+        ValkeyServer server = new ValkeyServer(process, port);
+        try {
+            Until.isTrue("Valkey answers", server::answers);
+        } catch (AssertionError e) {
+            server.close();
+            throw e;
+        }
+        return server;
+    }
+
+    private static String versionOf(Path program) {
+        try {
+            return new String(
+                    new ProcessBuilder(program.toString(), "--version")
+                            .start()
+                            .getInputStream()
+                            .readAllBytes(),
+                    StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean answers() {
+        try (RespClient client = client()) {
+            return client.text("PING").equals("PONG");
+        } catch (UncheckedIOException notYet) {
+            return false;
+        }
+    }
+
+    RespClient client() {
+        return RespClient.to(port);
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,213 @@
+package io.dotkv.security;
+
+import static io.dotkv.security.TestIssuer.pem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.Run;
+import io.dotkv.launcher.node.EmbeddedNode;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Redis port of a whole node with certificates. Each test has a user of its own. */
+@Tag("integration")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class RedisAccessTest {
+
+    private Path folder;
+    private TestIssuer root;
+    private EmbeddedNode node;
+
+    @BeforeAll
+    void start(@TempDir Path shared) throws Exception {
+        folder = shared;
+        root = TestIssuer.root("root", 1);
+        root.issue("node/n1", 2).writeTo(folder.resolve("n1"), pem(root));
+        node = EmbeddedNode.start(
+                List.of(
+                        "--certs=" + folder.resolve("n1"),
+                        "--data=" + folder.resolve("data"),
+                        "--listen=127.0.0.1:0",
+                        "--redis=127.0.0.1:0",
+                        "--audit-writes=cart:",
+                        "--engine=memory",
+                        "--partitions=16"),
+                UnaryOperator.identity());
+        GuardedNode.await(
+                "the node serves",
+                () -> node.isReadyWith(Set.of()).toCompletableFuture().get());
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private String manage(String line) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ")));
+        words.addAll(List.of(
+                "-t",
+                "60s",
+                "-e",
+                "127.0.0.1:" + node.port(),
+                "--certs",
+                folder.resolve("n1").toString()));
+        Run run = Run.of(words.toArray(String[]::new));
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out().strip();
+    }
+
+    private String newUser(String name) {
+        manage("user create " + name);
+        manage("role grant " + name + " read-write cart:");
+        return manage("token create " + name);
+    }
+
+    private RespClient connect(TestIssuer... own) throws IOException {
+        SslContextBuilder tls =
+                SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(root.certificate());
+        List.of(own).forEach(issued -> tls.keyManager(issued.key().getPrivate(), issued.certificate()));
+        SSLContext context = ((JdkSslContext) tls.build()).context();
+        return new RespClient(
+                context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), node.redisPort()));
+    }
+
+    private void awaitAudit(String file, String text) throws Exception {
+        Path log = folder.resolve("data/audit/" + file + ".jsonl");
+        GuardedNode.await(
+                text,
+                () -> Files.exists(log)
+                        && Files.readAllLines(log).stream()
+                                .anyMatch(line -> line.contains(text) && line.contains("\"redis\"")));
+    }
+
+    @Test
+    void withoutTlsNothingIsRun() throws Exception {
+        try (RespClient plain = RespClient.to(node.redisPort())) {
+            plain.send("PING");
+
+            assertThat(plain.rest())
+                    .startsWith("-NOAUTH This node requires TLS")
+                    .hasLineCount(1);
+            awaitAudit("denied", "TLS_REQUIRED");
+        }
+    }
+
+    @Test
+    void aUserCanSendALongPipelineBeforeItReads() throws Exception {
+        String value = "0123456789".repeat(2_000);
+        try (RespClient client = connect()) {
+            client.call("AUTH", newUser("piper"));
+            for (int pair = 0; pair < 1_500; pair++) {
+                client.send("SET", "cart:long", pair + value);
+                client.send("GET", "cart:long");
+            }
+
+            for (int pair = 0; pair < 1_500; pair++) {
+                assertThat(client.read()).isEqualTo("OK");
+                assertThat(client.read()).isEqualTo(pair + value);
+            }
+        }
+    }
+
+    @Test
+    void aStrangerCanOnlyAuthenticate() throws Exception {
+        try (RespClient stranger = connect()) {
+            assertThat(stranger.text("INFO")).startsWith("-NOAUTH");
+            assertThat(stranger.text("HELLO", 3)).startsWith("-NOAUTH");
+            assertThat(stranger.text("AUTH", "guess")).startsWith("-WRONGPASS");
+            assertThat(stranger.text("AUTH", "default", "")).startsWith("-WRONGPASS");
+            stranger.write("*2\r\n$4\r\nAUTH\r\n$20000\r\n");
+
+            assertThat(stranger.read()).isEqualTo("-ERR Protocol error: unauthenticated bulk length");
+            awaitAudit("denied", "NO_CREDENTIALS");
+            awaitAudit("denied", "INVALID_TOKEN");
+        }
+    }
+
+    @Test
+    void aTokenGivesTheRolesOfItsUserUntilReset() throws Exception {
+        String token = newUser("web");
+        try (RespClient client = connect()) {
+            assertThat(client.text("AUTH", "other", token)).startsWith("-WRONGPASS");
+            client.write(Bytes.wrap(RespClient.frame("AUTH", "web", token))
+                    .concat(Bytes.wrap(RespClient.frame("SET", "cart:1", "a".repeat(20_000))))
+                    .array());
+            assertThat(List.of(client.reply(), client.reply())).containsOnly(Reply.OK);
+
+            assertThat(client.text("GET", "salary:1")).startsWith("-NOPERM");
+            awaitAudit("writes", "cart:1");
+            assertThat(client.call("RESET")).isEqualTo("RESET");
+            assertThat(client.text("GET", "cart:1")).startsWith("-NOAUTH");
+        }
+    }
+
+    @Test
+    void aUserWithoutRolesRunsNoScript() throws Exception {
+        manage("user create idle");
+        try (RespClient client = connect()) {
+            client.call("AUTH", manage("token create idle"));
+
+            assertThat(client.text("EVAL", "return 1", 0)).startsWith("-NOPERM");
+            assertThat(client.text("SCRIPT", "LOAD", "return 1")).startsWith("-NOPERM");
+        }
+    }
+
+    @Test
+    void aCertificateNeedsNoPasswordAndSeesOnlyItsOwnUserUntilItIsRevoked() throws Exception {
+        manage("user create app");
+        try (RespClient app = connect(root.issue("user/app", 7));
+                RespClient admin = connect(root.issue("node/n2", 8))) {
+            String adminId = admin.text("CLIENT", "ID");
+            assertThat(app.text("CLIENT", "LIST")).hasLineCount(1).contains(" user=app ");
+            assertThat(app.call("CLIENT", "KILL", "ID", adminId)).isEqualTo(0L);
+            assertThat(admin.text("CLIENT", "LIST")).contains(" user=app ");
+            assertThat(admin.call("CLIENT", "KILL", "USER", "nobody")).isEqualTo(0L);
+            awaitAudit("calls", "node n2");
+
+            manage("cert revoke 7");
+
+            assertThat(app.rest()).isEmpty();
+        }
+    }
+
+    @Test
+    void theLimitsOfAUserCountAllItsConnections() throws Exception {
+        String token = newUser("batch");
+        manage("user limit batch --bytes-in-flight 100000");
+        try (RespClient holder = connect();
+                RespClient other = connect()) {
+            assertThat(List.of(holder.text("AUTH", token), other.text("AUTH", token)))
+                    .containsOnly("OK");
+            holder.write("*2\r\n$4\r\nECHO\r\n$300000\r\n" + "a".repeat(200_000));
+            GuardedNode.await(
+                    "the bytes count", () -> other.text("GET", "cart:2").contains("(TOO_MANY_BYTES)"));
+
+            holder.write("a".repeat(100_000) + "\r\n");
+            assertThat(String.valueOf(holder.read())).hasSize(300_000);
+            GuardedNode.await("they are free", () -> other.call("GET", "cart:2") == null);
+
+            manage("user limit batch --requests-per-second 1");
+            GuardedNode.await(
+                    "the rate counts", () -> other.text("GET", "cart:2").contains("(RATE_LIMITED)"));
+        }
+    }
+}

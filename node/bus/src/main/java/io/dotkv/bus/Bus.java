@@ -1,0 +1,188 @@
+package io.dotkv.bus;
+
+import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.Subscription;
+import io.dotkv.proto.bus.v1.Space;
+import io.grpc.BindableService;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publish and subscribe across the cluster.
+ *
+ * <p>Without faults, a listener gets every message that is published at any node after its subscription has {@linkplain
+ * #settled settled}, and those of one publisher in their order. With faults it gets a message at most once.
+ *
+ * <p>Any thread.
+ */
+public final class Bus implements AutoCloseable {
+
+    public static final int MAX_PAYLOAD_BYTES = 8 << 20;
+
+    private final Clock clock;
+    private final LocalListeners local;
+    private final EventSetting setting;
+    private final BusLinks links;
+    private final BusBookmarks bookmarks;
+    private final BusGrpcService service;
+    private final ByteBudget unsent;
+    private volatile boolean isClosed;
+
+    /**
+     * What became of a message.
+     *
+     * @param receivers how many listeners it was sent to, in the whole cluster
+     * @param room ends when the publisher may send the next one
+     */
+    public record Published(int receivers, CompletableFuture<?> room) {}
+
+    /**
+     * @param bytes the memory of the bus: a quarter for own subscriptions, half for those of other nodes, and a quarter
+     *     for messages that wait
+     * @param eventLetters the classes of keyspace notifications until a client sets others
+     */
+    public Bus(BusPorts ports, long bytes, String eventLetters) {
+        clock = ports.clock();
+        local = new LocalListeners(new ByteBudget(bytes / 4));
+        setting = new EventSetting(eventLetters);
+        links = new BusLinks(ports, local, setting);
+        unsent = new ByteBudget(bytes / 4);
+        bookmarks = new BusBookmarks(ports, links);
+        service = new BusGrpcService(ports, new ByteBudget(bytes / 2), unsent, bookmarks, heard -> {
+            // Each node that has it tells those that start later.
+            if (setting.merge(heard.getEventClasses())) {
+                links.tell();
+            }
+            heard.getInterestsList().forEach(interest -> local.othersChanged(BusSession.topicOf(interest)));
+        });
+    }
+
+    public BindableService service() {
+        return service;
+    }
+
+    public PeerBookmarks bookmarks() {
+        return bookmarks;
+    }
+
+    /** Takes note of the members, each time they change. */
+    public void follow(List<Member> members) {
+        if (!isClosed) {
+            links.follow(members);
+            service.endSessionsOfDead(members);
+        }
+    }
+
+    /** Null if this node has no room for another subscription, or the name is too long. */
+    public @Nullable Listening subscribe(Topic topic, BusListener listener) {
+        LocalListeners.Entry entry = topic.name().length() > Topic.MAX_NAME_BYTES ? null : local.add(topic, listener);
+        if (entry == null) {
+            return null;
+        }
+        links.tell(topic);
+        return new Listening(entry);
+    }
+
+    /** Ends when the other nodes know of all changes so far, but for those that do not answer within seconds. */
+    public CompletionStage<Void> settled() {
+        return links.settled();
+    }
+
+    /** Sends a message. Null if too many wait already: then nobody gets it. */
+    public @Nullable Published publish(Topic topic, Bytes payload) {
+        if (unsent.isExceeded()) {
+            return null;
+        }
+        int receivers = local.deliver(topic, payload);
+        CompletableFuture<?> room = CompletableFuture.completedFuture(null);
+        for (BusSession session : service.sessions()) {
+            int there = session.offer(topic, payload);
+            receivers += there;
+            room = there == 0 ? room : CompletableFuture.allOf(room, session.room());
+        }
+        return new Published(receivers, room);
+    }
+
+    /** Sends a message without a payload to the other nodes only, if there is room. */
+    public void signal(Topic topic) {
+        for (BusSession session : service.sessions()) {
+            var _ = unsent.isExceeded() ? 0 : session.offer(topic, Bytes.EMPTY);
+        }
+    }
+
+    /** How many listen to exactly this topic, in the whole cluster. */
+    public long count(Topic topic) {
+        return local.count(topic)
+                + service.sessions().stream()
+                        .mapToLong(session -> session.count(topic))
+                        .sum();
+    }
+
+    /** The names in a space that somebody listens to, in the whole cluster. */
+    public Stream<Bytes> names(Space space) {
+        return Stream.concat(local.topics(), service.sessions().stream().flatMap(BusSession::topics))
+                .filter(topic -> topic.space() == space)
+                .map(Topic::name)
+                .distinct();
+    }
+
+    /** The classes of keyspace notifications. */
+    public String eventLetters() {
+        return setting.value().getLetters();
+    }
+
+    /** Sets them for the whole cluster. */
+    public CompletionStage<Void> setEventLetters(String letters) {
+        setting.set(letters, clock.wallMillis());
+        links.tell();
+        return settled();
+    }
+
+    /** Ends the links. */
+    @Override
+    public void close() {
+        isClosed = true;
+        links.follow(List.of());
+    }
+
+    /** A subscription. A delivery that has begun may still end after its close. */
+    public final class Listening implements Subscription {
+        private final LocalListeners.Entry entry;
+
+        private Listening(LocalListeners.Entry entry) {
+            this.entry = entry;
+        }
+
+        /** Takes the interest back. Messages still arrive, and when the bus has settled all that were counted have. */
+        public void withdraw() {
+            if (local.withdraw(entry)) {
+                links.tell(entry.topic);
+            }
+        }
+
+        /** Tells the other nodes since when the first client here waits. */
+        public void waitsSince(long sinceNanos) {
+            local.waitsSince(entry, sinceNanos);
+            links.tell(entry.topic);
+        }
+
+        /** How many other nodes have a client that has waited longer, as far as they have told. */
+        public int nodesBefore(long sinceNanos) {
+            return (int) service.sessions().stream()
+                    .filter(session -> session.waitsBefore(entry.topic, sinceNanos))
+                    .count();
+        }
+
+        @Override
+        public void close() {
+            withdraw();
+            local.remove(entry);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.dotkv.bus;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.proto.bus.v1.BusServiceGrpc;
+import io.dotkv.proto.bus.v1.FindBookmarkRequest;
+import io.dotkv.proto.bus.v1.FindBookmarkResponse;
+import io.dotkv.proto.bus.v1.ListenRequest;
+import io.dotkv.proto.bus.v1.ListenResponse;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one session for each node that listens here. Any thread. */
+final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BusGrpcService.class);
+    private static final int MAX_LETTERS = 64;
+
+    private final BusPorts ports;
+    private final ByteBudget interests;
+    private final ByteBudget unsent;
+    private final Consumer<ListenRequest> onRequest;
+    private final BusBookmarks bookmarks;
+    private final Map<String, BusSession> sessions = new ConcurrentHashMap<>();
+    private final RateLimiter oncePerMinute = RateLimiter.create(1.0 / 60);
+
+    /** @param onRequest is told of each request, when its session has the interests */
+    BusGrpcService(
+            BusPorts ports,
+            ByteBudget interests,
+            ByteBudget unsent,
+            BusBookmarks bookmarks,
+            Consumer<ListenRequest> onRequest) {
+        this.ports = ports;
+        this.interests = interests;
+        this.unsent = unsent;
+        this.bookmarks = bookmarks;
+        this.onRequest = onRequest;
+    }
+
+    Collection<BusSession> sessions() {
+        return sessions.values();
+    }
+
+    /** The connection of a member that has died can stay open for long, and its listeners would still be counted. */
+    void endSessionsOfDead(List<Member> members) {
+        for (Member member : members) {
+            BusSession session =
+                    member.isLive() ? null : sessions.get(member.node().name());
+            if (session != null) {
+                session.end(Status.UNAVAILABLE.withDescription("the caller is believed to be " + member.health()));
+                sessions.remove(member.node().name(), session);
+            }
+        }
+    }
+
+    @Override
+    public StreamObserver<ListenRequest> listen(StreamObserver<ListenResponse> responses) {
+        ServerCallStreamObserver<ListenResponse> out = (ServerCallStreamObserver<ListenResponse>) responses;
+        Requests requests = new Requests(new BusSession(out, ports.scheduler(), interests, unsent));
+        out.setOnReadyHandler(requests.session::drain);
+        out.setOnCancelHandler(() -> requests.end(Status.CANCELLED));
+        return requests;
+    }
+
+    @Override
+    public void findBookmark(FindBookmarkRequest request, StreamObserver<FindBookmarkResponse> response) {
+        response.onNext(bookmarks.answer(request));
+        response.onCompleted();
+    }
+
+    /** Those of one stream. */
+    private final class Requests implements StreamObserver<ListenRequest> {
+
+        private final BusSession session;
+        private @Nullable String sender;
+
+        Requests(BusSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public void onNext(ListenRequest request) {
+            if (!isValid(request)) {
+                end(Status.INVALID_ARGUMENT.withDescription("the sender is missing, or a name is too long"));
+                return;
+            }
+            if (sender == null) {
+                sender = request.getSender();
+                BusSession earlier = sessions.put(sender, session);
+                if (earlier != null) {
+                    earlier.end(Status.ABORTED.withDescription("the caller has opened another stream"));
+                }
+            }
+            boolean hasRoom =
+                    session.update(request.getInterestsList(), ports.clock().monotonicNanos());
+            onRequest.accept(request);
+            if (hasRoom) {
+                session.acknowledge();
+                return;
+            }
+            if (oncePerMinute.tryAcquire()) {
+                LOG.warn(
+                        "The subscriptions of node {} get no messages from here: there is no room for them. "
+                                + "Give this node more memory with --memory-mib",
+                        sender);
+            }
+            end(Status.RESOURCE_EXHAUSTED.withDescription("no room for the interests"));
+        }
+
+        private static boolean isValid(ListenRequest request) {
+            return !request.getSender().isEmpty()
+                    && request.getSender().length() <= Topic.MAX_NAME_BYTES
+                    && request.getEventClasses().getLetters().length() <= MAX_LETTERS
+                    && request.getInterestsList().stream()
+                            .allMatch(interest -> interest.getName().size() <= Topic.MAX_NAME_BYTES);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            end(Status.CANCELLED);
+        }
+
+        @Override
+        public void onCompleted() {
+            end(Status.CANCELLED.withDescription("the caller has ended its requests"));
+        }
+
+        void end(Status why) {
+            session.end(why);
+            if (sender != null) {
+                sessions.remove(sender, session);
+            }
+        }
+    }
+}

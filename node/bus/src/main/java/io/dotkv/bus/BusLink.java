@@ -1,0 +1,230 @@
+package io.dotkv.bus;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.proto.bus.v1.BusServiceGrpc;
+import io.dotkv.proto.bus.v1.ListenRequest;
+import io.dotkv.proto.bus.v1.ListenResponse;
+import io.dotkv.proto.bus.v1.Publication;
+import io.dotkv.wire.ConnectBackoff;
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stream over which this node listens at one other member. One request is under way at a time, and the changes that
+ * come meanwhile go into the next. A stream that breaks is opened again, with all interests.
+ *
+ * <p>The scheduler's thread; messages are delivered on that of the transport.
+ */
+final class BusLink {
+
+    /** For how long a member may keep others waiting, before they go on without it. */
+    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(BusLink.class);
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long WITHOUT_BUS_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long REQUEST_BYTES = 256 << 10;
+
+    /** Beyond so many bytes of topics that have no listeners any more, a new stream is cheaper. */
+    private static final long ENDED_BYTES = 1 << 20;
+
+    private final BusPorts ports;
+    private final LocalListeners local;
+    private final EventSetting setting;
+    private final Set<Topic> changed = new LinkedHashSet<>();
+    private final Supplier<Channel> channel;
+
+    private @Nullable Attempt attempt;
+    private Scheduler.@Nullable Cancellable timer;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long endedBytes;
+
+    /** Whether the member has failed to answer since its last acknowledgement. Nobody waits for it then. */
+    private boolean isSilent;
+
+    /** Ends when the member has what no request has taken yet; null if there is nothing. */
+    private @Nullable CompletableFuture<Void> unsent;
+
+    /** The same for the request under way. */
+    private @Nullable CompletableFuture<Void> sent;
+
+    BusLink(BusPorts ports, LocalListeners local, EventSetting setting, Supplier<Channel> channel) {
+        this.ports = ports;
+        this.local = local;
+        this.setting = setting;
+        this.channel = channel;
+    }
+
+    /** Opens the stream now, unless it is open. */
+    void open() {
+        if (attempt == null) {
+            stopTimer();
+            Channel to = channel.get();
+            ConnectBackoff.reset(to);
+            Attempt next = new Attempt();
+            attempt = next;
+            Context.ROOT.run(() -> {
+                var _ = BusServiceGrpc.newStub(to).listen(next);
+            });
+            tell(local.topics().toList());
+        }
+    }
+
+    /** Sends the present state of these topics, and of the setting. */
+    void tell(Collection<Topic> topics) {
+        if (attempt == null) {
+            return;
+        }
+        for (Topic topic : topics) {
+            changed.add(topic);
+            endedBytes += isSilent && local.count(topic) == 0 ? topic.weightBytes() : 0;
+        }
+        unsent = unsent == null ? new CompletableFuture<>() : unsent;
+        if (endedBytes > ENDED_BYTES) {
+            broken(Status.DEADLINE_EXCEEDED);
+        } else {
+            send();
+        }
+    }
+
+    /** Ends when the member has all that it was told, or is found not to answer. */
+    CompletableFuture<Void> settled() {
+        CompletableFuture<Void> last = unsent != null ? unsent : sent;
+        return last == null || isSilent ? CompletableFuture.completedFuture(null) : last;
+    }
+
+    private void send() {
+        if (attempt == null || sent != null || unsent == null) {
+            return;
+        }
+        ListenRequest.Builder request =
+                ListenRequest.newBuilder().setSender(ports.self().name()).setEventClasses(setting.value());
+        long bytes = 0;
+        for (Iterator<Topic> each = changed.iterator(); each.hasNext() && bytes < REQUEST_BYTES; each.remove()) {
+            Topic topic = each.next();
+            request.addInterestsBuilder()
+                    .setSpace(topic.space())
+                    .setName(UnsafeByteOperations.unsafeWrap(topic.name().array()))
+                    .setListeners(local.count(topic))
+                    .setWaitedMicros(local.waitedMicros(topic, ports.clock().monotonicNanos()));
+            bytes += 32 + topic.name().length();
+        }
+        sent = changed.isEmpty() ? unsent : new CompletableFuture<>();
+        unsent = changed.isEmpty() ? null : unsent;
+        timer = ports.scheduler().schedule(this::stopWaiting, PATIENCE_NANOS);
+        Objects.requireNonNull(attempt.requests).onNext(request.build());
+    }
+
+    private void acknowledged() {
+        stopTimer();
+        CompletableFuture<Void> known = sent;
+        sent = null;
+        if (isSilent && unsent != null && unsent.isDone()) {
+            unsent = new CompletableFuture<>();
+        }
+        isSilent = false;
+        endedBytes = 0;
+        pauseNanos = FIRST_PAUSE_NANOS;
+        send();
+        complete(known);
+    }
+
+    private void stopWaiting() {
+        isSilent = true;
+        complete(sent);
+        complete(unsent);
+    }
+
+    private void broken(Status why) {
+        LOG.debug("A stream of the bus has ended: {}", why);
+        close();
+        // A node of an earlier version. A new start of it opens the stream at once.
+        boolean hasNoBus = why.getCode() == Status.Code.UNIMPLEMENTED;
+        timer = ports.scheduler().schedule(this::open, hasNoBus ? WITHOUT_BUS_NANOS : pauseNanos);
+        pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
+    }
+
+    void close() {
+        stopTimer();
+        stopWaiting();
+        if (attempt != null) {
+            Objects.requireNonNull(attempt.requests).cancel("the listener has gone", null);
+        }
+        attempt = null;
+        sent = null;
+        unsent = null;
+        endedBytes = 0;
+        changed.clear();
+    }
+
+    private void stopTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    private static void complete(@Nullable CompletableFuture<Void> waited) {
+        if (waited != null) {
+            waited.complete(null);
+        }
+    }
+
+    /** One stream. */
+    private final class Attempt implements ClientResponseObserver<ListenRequest, ListenResponse> {
+
+        private @Nullable ClientCallStreamObserver<ListenRequest> requests;
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<ListenRequest> started) {
+            requests = started;
+        }
+
+        @Override
+        public void onNext(ListenResponse response) {
+            for (Publication each : response.getPublicationsList()) {
+                var _ = local.deliver(
+                        new Topic(each.getSpace(), Bytes.wrap(each.getName().toByteArray())),
+                        Bytes.wrap(each.getPayload().toByteArray()));
+            }
+            if (response.getAcknowledged()) {
+                ifCurrent(BusLink.this::acknowledged);
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ifCurrent(() -> broken(Status.fromThrowable(failure)));
+        }
+
+        @Override
+        public void onCompleted() {
+            ifCurrent(() -> broken(Status.OK));
+        }
+
+        private void ifCurrent(Runnable step) {
+            ports.scheduler().execute(() -> {
+                if (equals(attempt)) {
+                    step.run();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.dotkv.bus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.proto.bus.v1.Space;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.HandlerRegistry;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The bus of node a listens at that of node b, on one thread and on virtual time. */
+final class BusTest {
+
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final Topic NEWS = new Topic(Space.CHANNEL, Bytes.utf8("news"));
+    private static final Bytes LARGE = Bytes.wrap(new byte[300_000]);
+
+    private final SimulatedTime time = new SimulatedTime(1);
+    private final String address = InProcessServerBuilder.generateName();
+    private final Server server;
+    private final ManagedChannel wire;
+    private final List<Bytes> heard = new ArrayList<>();
+    private final List<Runnable> unread = new ArrayList<>();
+    private final Bus a = bus("a");
+    private Bus b = bus("b");
+    private boolean isReading = true;
+    private boolean hasService = true;
+    private int streams;
+
+    BusTest() throws IOException {
+        server = InProcessServerBuilder.forName(address)
+                .fallbackHandlerRegistry(new HandlerRegistry() {
+                    @Override
+                    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+                            String name, @Nullable String authority) {
+                        return hasService ? b.service().bindService().getMethod(name) : null;
+                    }
+                })
+                .directExecutor()
+                .build()
+                .start();
+        wire = InProcessChannelBuilder.forName(address).directExecutor().build();
+        a.follow(List.of(member("b", 1, Health.ALIVE)));
+    }
+
+    @AfterEach
+    void stop() {
+        wire.shutdownNow();
+        server.shutdownNow();
+    }
+
+    private Bus bus(String name) {
+        return new Bus(new BusPorts(new NodeId(name), time, time, (_, _) -> new Pausable()), 4 << 20, "");
+    }
+
+    private static Member member(String name, long incarnation, Health health) {
+        Addresses addresses = new Addresses(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(name));
+        return new Member(new NodeId(name), incarnation, health, addresses, name, 0, "", "", 0);
+    }
+
+    /** Counts its streams, and asks for no messages while the test says so. */
+    private final class Pausable extends Channel {
+
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            streams++;
+            return new SimpleForwardingClientCall<>(wire.newCall(method, options)) {
+                @Override
+                public void request(int count) {
+                    if (isReading) {
+                        super.request(count);
+                    } else {
+                        unread.add(() -> super.request(count));
+                    }
+                }
+            };
+        }
+
+        @Override
+        public String authority() {
+            return address;
+        }
+    }
+
+    private void resume() {
+        isReading = true;
+        unread.forEach(Runnable::run);
+    }
+
+    private CompletableFuture<Void> subscribe(Topic topic) {
+        assertThat(a.subscribe(topic, (_, payload) -> heard.add(payload))).isNotNull();
+        CompletableFuture<Void> settled = a.settled().toCompletableFuture();
+        time.runFor(1);
+        return settled;
+    }
+
+    private Bus.Published publish(Bytes payload) {
+        return Objects.requireNonNull(b.publish(NEWS, payload));
+    }
+
+    private void restartB() {
+        b.follow(List.of(member("a", 1, Health.DEAD)));
+        b = bus("b");
+        time.runFor(SECOND);
+    }
+
+    @Test
+    void thereIsNoStreamUntilSomebodyListens() {
+        time.runFor(60 * SECOND);
+        assertThat(publish(Bytes.EMPTY).receivers()).isZero();
+        assertThat(streams).isZero();
+    }
+
+    @Test
+    void aNodeThatStartsAgainLearnsTheInterestsAndTheEventClasses() {
+        assertThat(subscribe(NEWS)).isCompleted();
+        var _ = a.setEventLetters("gK");
+        restartB();
+        assertThat(publish(LARGE).receivers()).isEqualTo(1);
+        assertThat(heard).containsExactly(LARGE);
+        assertThat(b.eventLetters()).isEqualTo("gK");
+    }
+
+    @Test
+    void aNodeWithoutTheServiceDelaysNobodyAndIsAskedAgainWhenItHasRestarted() {
+        hasService = false;
+        assertThat(subscribe(NEWS)).isCompleted();
+        time.runFor(60 * SECOND);
+        assertThat(streams).isEqualTo(1);
+
+        hasService = true;
+        a.follow(List.of(member("b", 2, Health.ALIVE)));
+        time.runFor(1);
+        assertThat(b.count(NEWS)).isEqualTo(1);
+    }
+
+    @Test
+    void aSilentNodeDelaysSubscriptionsOnce() {
+        isReading = false;
+        CompletableFuture<Void> first = subscribe(NEWS);
+        assertThat(first).isNotDone();
+        time.runFor(BusLink.PATIENCE_NANOS);
+        assertThat(first).isCompleted();
+        Topic later = new Topic(Space.PATTERN, Bytes.utf8("n*"));
+        assertThat(subscribe(later)).isCompleted();
+
+        resume();
+        time.runFor(1);
+        assertThat(publish(Bytes.EMPTY).receivers()).isEqualTo(2);
+    }
+
+    @Test
+    void aSlowNodeHoldsPublishersUpAndLosesNothing() {
+        var _ = subscribe(NEWS);
+        isReading = false;
+        List<Bus.Published> taken =
+                Stream.generate(() -> publish(LARGE)).limit(5).toList();
+        assertThat(taken.getLast().room()).isNotDone();
+        assertThat(b.publish(NEWS, LARGE)).as("beyond the memory").isNull();
+
+        resume();
+        assertThat(taken).allMatch(each -> each.room().isDone());
+        assertThat(heard).hasSize(5);
+    }
+
+    @Test
+    void aNodeThatDoesNotReadLosesItsStreamAndComesBack() {
+        var _ = subscribe(NEWS);
+        isReading = false;
+        var _ = publish(LARGE);
+        Bus.Published stuck = publish(LARGE);
+        time.runFor(BusLink.PATIENCE_NANOS + 1);
+        assertThat(stuck.room()).isCompleted();
+        assertThat(b.count(NEWS)).isZero();
+
+        resume();
+        time.runFor(SECOND);
+        assertThat(publish(Bytes.EMPTY).receivers()).isEqualTo(1);
+        assertThat(heard).containsExactly(LARGE, Bytes.EMPTY);
+    }
+
+    @Test
+    void subscriptionsAreBoundedAndTheirMemoryIsGivenBack() {
+        List<Bus.Listening> all = new ArrayList<>();
+        for (Bus.Listening next = wide(0); next != null; next = wide(all.size())) {
+            all.add(next);
+        }
+        time.runFor(1);
+        assertThat(b.names(Space.CHANNEL)).hasSameSizeAs(all).hasSizeBetween(50, 128);
+
+        all.forEach(Bus.Listening::close);
+        time.runFor(1);
+        assertThat(b.names(Space.CHANNEL)).isEmpty();
+        assertThat(wide(0)).isNotNull();
+    }
+
+    private Bus.@Nullable Listening wide(int number) {
+        return a.subscribe(new Topic(Space.CHANNEL, Bytes.utf8(number + "x".repeat(8_000))), (_, _) -> {});
+    }
+}

@@ -1,0 +1,225 @@
+package io.dotkv.simulation.cli;
+
+import static io.dotkv.cli.api.UsageException.refuse;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Interruption;
+import io.dotkv.simulation.KnownSeeds;
+import io.dotkv.simulation.RunOptions;
+import io.dotkv.simulation.RunResult;
+import io.dotkv.simulation.history.Violation;
+import io.dotkv.simulation.machine.SimulatedEngine;
+import io.dotkv.simulation.system.WatchedRun;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv sim}. */
+@Command(
+        name = "sim",
+        description = {
+            "Runs simulated clusters of the real code in this process, on virtual time, with failing "
+                    + "networks, disks and clocks, and checks DotKV's guarantees.",
+            "Without --seed it runs the seeds that failed before, then fresh seeds. A run is determined by its seed.",
+            "Ctrl-C stops it and prints a summary."
+        },
+        exitCodeList = {
+            "0:everything held",
+            "2:usage: invalid command line",
+            "7:a seed failed; the output says which one and how to replay it"
+        })
+public final class SimulateCommand extends ConsoleCommand {
+    private static final int MOST_NODES = 100;
+
+    @Option(names = "--seed", paramLabel = "SEED", description = "Run only this seed and print its trace.")
+    private @Nullable Long seed;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "How long to run fresh seeds, in seconds. Default: ${DEFAULT-VALUE}.")
+    private int seconds = 60;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "COUNT",
+            description = "Number of nodes in each cluster, 1 to 100. Default: chosen by the seed, 1 to 10.")
+    private @Nullable Integer nodes;
+
+    @Option(
+            names = "--data-loss",
+            description = "Also lose durable data: power loss, empty disks, disks restored from old copies.")
+    private boolean dataLoss;
+
+    @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description =
+                    "basic: plain values and data types. strict: also strict keys. feeds: also feeds, history and "
+                            + "expiry. redis: also both databases of the Redis port. Default: basic.")
+    private RunOptions.Workload workload = RunOptions.Workload.BASIC;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "NAME",
+            description = "model: a map that loses whole batches. journal: the real journal and event files, on a disk "
+                    + "that tears and reorders blocks, in front of a model of the default engine. log: the same in "
+                    + "front of the real log engine. Default: model.")
+    private SimulatedEngine engine = SimulatedEngine.MODEL;
+
+    @Option(
+            names = "--trace",
+            description = "Also print every event of fresh seeds; with --seed events are always printed.")
+    private boolean trace;
+
+    @Override
+    public Integer call() {
+        refuse(
+                seconds < 0 || (nodes != null && (nodes < 1 || nodes > MOST_NODES)),
+                "--seconds is 0 or more, and --nodes 1 to " + MOST_NODES);
+        // The nodes of a run report what its faults do to them, which is the trace's affair.
+        Logger own = (Logger) LoggerFactory.getLogger("io.dotkv");
+        Level before = own.getLevel();
+        own.setLevel(Level.OFF);
+        try {
+            return seed != null ? replay(seed) : runMany();
+        } finally {
+            own.setLevel(before);
+        }
+    }
+
+    private RunOptions options() {
+        RunOptions options = RunOptions.defaults().with(workload).with(engine);
+        options = nodes == null ? options : options.withNodes(nodes);
+        return dataLoss ? options.withDataLoss() : options;
+    }
+
+    private int replay(long one) {
+        RunResult result = WatchedRun.of(one, options().withTrace(console.out()::println));
+        console.out()
+                .println("seed " + one + ": " + result.shape() + "\n"
+                        + String.format(
+                                Locale.ROOT,
+                                "trace %016x of %d events; %.1f s of virtual time; %d writes acknowledged, %d reads answered; %s",
+                                result.traceHash(),
+                                result.events(),
+                                result.virtualNanos() / 1e9,
+                                result.writes(),
+                                result.reads(),
+                                result.retried()));
+        if (result.failed()) {
+            report(result, options());
+            return ExitCode.INTERNAL;
+        }
+        console.out().println("everything held");
+        return ExitCode.OK;
+    }
+
+    private int runMany() {
+        Tally tally = new Tally(System.nanoTime());
+        try (Interruption interruption = Interruption.showing(() -> show(tally))) {
+            for (KnownSeeds.Known known : KnownSeeds.all()) {
+                run(known.seed(), known.options(), tally);
+            }
+            long first = System.nanoTime() >>> 1;
+            double end = tally.seconds() + seconds;
+            for (long next = first; tally.seconds() < end; next++) {
+                run(next, options(), tally);
+            }
+            if (interruption.begun()) {
+                return ExitCode.INTERRUPTED;
+            }
+        }
+        show(tally);
+        return tally.failed() == 0 ? ExitCode.OK : ExitCode.INTERNAL;
+    }
+
+    private void show(Tally tally) {
+        console.out().println(tally);
+        console.out().flush();
+    }
+
+    private void run(long one, RunOptions options, Tally tally) {
+        RunResult result = WatchedRun.of(one, trace ? options.withTrace(console.out()::println) : options);
+        tally.add(result);
+        if (result.failed()) {
+            report(result, options);
+        }
+    }
+
+    private void report(RunResult result, RunOptions options) {
+        for (Violation violation : result.violations()) {
+            console.out().println("seed " + result.seed() + " failed. " + violation);
+        }
+        console.out()
+                .println("replay it by: dotkv sim --seed " + result.seed()
+                        + (options.nodes().isEmpty() ? "" : " --nodes " + nodes)
+                        + (options.dataLoss() ? " --data-loss" : "")
+                        + (options.workload() == RunOptions.Workload.BASIC
+                                ? ""
+                                : " --workload " + options.workload().name().toLowerCase(Locale.ROOT))
+                        + (options.engine() == SimulatedEngine.MODEL
+                                ? ""
+                                : " --engine " + options.engine().name().toLowerCase(Locale.ROOT)));
+        console.out().flush();
+    }
+
+    /** What was run. A signal may ask for it at any time. */
+    private static final class Tally {
+        private final long beganNanos;
+        private long seeds;
+        private long failed;
+        private long tasks;
+        private long virtualNanos;
+        private long writes;
+        private long reads;
+        private RunResult.Retried retried = RunResult.Retried.NONE;
+
+        Tally(long beganNanos) {
+            this.beganNanos = beganNanos;
+        }
+
+        double seconds() {
+            return (System.nanoTime() - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
+        }
+
+        synchronized long failed() {
+            return failed;
+        }
+
+        synchronized void add(RunResult result) {
+            seeds++;
+            failed += result.failed() ? 1 : 0;
+            tasks += result.tasks();
+            virtualNanos += result.virtualNanos();
+            writes += result.writes();
+            reads += result.reads();
+            retried = retried.plus(result.retried());
+        }
+
+        @Override
+        public synchronized String toString() {
+            double seconds = Math.max(0.001, seconds());
+            double virtualSeconds = virtualNanos / 1e9;
+            return String.format(
+                    Locale.ROOT,
+                    "%d seeds, %d failed; %d writes acknowledged, %d reads answered; %s; %.0f s of virtual time in %.1f s"
+                            + " (%.0f to 1), %.0f events per second",
+                    seeds,
+                    failed,
+                    writes,
+                    reads,
+                    retried,
+                    virtualSeconds,
+                    seconds,
+                    virtualSeconds / seconds,
+                    tasks / seconds);
+        }
+    }
+}

@@ -1,8 +1,0 @@
-package io.dotkv.storage.api.engine;
-
-class MemoryEngineTest extends EngineContract {
-    @Override
-    protected Engine open() {
-        return new MemoryEngine();
-    }
-}

@@ -1,9 +1,0 @@
-/**
- * {@code dotkv dump} and {@code dotkv load}. {@link io.dotkv.cli.transfer.Format} is how an entry is written on a line,
- * {@code Loader} keeps the entries of a load in flight and counts their ends, and {@code EntryWriter} makes the calls
- * for one. The client routes and retries them.
- */
-@NullMarked
-package io.dotkv.cli.transfer;
-
-import org.jspecify.annotations.NullMarked;

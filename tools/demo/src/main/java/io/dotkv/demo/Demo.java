@@ -1,0 +1,211 @@
+package io.dotkv.demo;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.process.Child;
+import io.dotkv.cli.api.process.Program;
+import io.dotkv.cli.api.process.Readiness;
+import io.dotkv.client.call.Endpoint;
+import io.dotkv.proto.demo.v1.ProcessState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a cluster of child processes on this machine: starts them, watches them, adds to them, and stops them. It starts
+ * a node again only when it is told to.
+ *
+ * <p>Threading: {@link #start} and {@link #watch} are called from one thread, the rest from any. Each node is watched
+ * by a thread of its own, because one that is paused does not answer.
+ */
+final class Demo {
+    private static final long START_SECONDS = 120;
+    private static final long STOP_SECONDS = 10;
+    private static final Duration LOOK = Duration.ofMillis(300);
+
+    private final Console console;
+    private final Program program;
+    private final Path folder;
+    private final List<SupervisedNode> nodes = new CopyOnWriteArrayList<>();
+    private final DemoLoad load = new DemoLoad(this::running);
+    private final Optional<ProcessHandle> parent = ProcessHandle.current().parent();
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private volatile @Nullable DemoCuts cuts;
+    private @Nullable ControlPort port;
+
+    Demo(Console console, Program program, Path folder) {
+        this.console = console;
+        this.program = program;
+        this.folder = folder;
+    }
+
+    /** Starts the nodes and waits until all serve; false, with the reason said, when one does not. */
+    boolean start(List<DemoNode> founders) throws IOException, InterruptedException {
+        Map<SupervisedNode, Child> started = launch(founders);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+        for (Map.Entry<SupervisedNode, Child> entry : started.entrySet()) {
+            DemoNode node = entry.getKey().plan();
+            Child child = entry.getValue();
+            if (!Readiness.await(child, node.listen(), deadline)) {
+                String what = child.isAlive()
+                        ? " did not serve within " + START_SECONDS + " s."
+                        : " did not start: it " + child.ending() + ".";
+                console.say(child.name() + what + " The end of its log, " + node.log() + ":");
+                console.err().println(child.tail());
+                return false;
+            }
+            entry.getKey().served();
+        }
+        return !started.isEmpty();
+    }
+
+    /** Nodes that an earlier demo has added in this folder hold data, so they start too. They may have left. */
+    private synchronized Map<SupervisedNode, Child> launch(List<DemoNode> founders) throws IOException {
+        Map<SupervisedNode, Child> started = new LinkedHashMap<>();
+        if (stopping.getCount() > 0) {
+            port = new ControlPort(new DemoControls(this));
+            cuts = new DemoCuts(folder, port.link());
+            founders.forEach(node -> nodes.add(supervised(node)));
+            for (SupervisedNode node : nodes) {
+                started.put(node, node.launch());
+            }
+            while (nodes.size() < DemoNode.MOST && Files.exists(markOfAdded("n" + (nodes.size() + 1)))) {
+                var _ = add();
+            }
+        }
+        return started;
+    }
+
+    private Path markOfAdded(String name) {
+        return folder.resolve(name + ".added");
+    }
+
+    /** Starts one more node. */
+    synchronized DemoNode add() throws IOException {
+        if (stopping.getCount() == 0) {
+            throw new IOException("the demo is stopping");
+        }
+        SupervisedNode node = supervised(DemoNode.after(plans(), DemoNode::isTaken));
+        Files.writeString(markOfAdded(node.plan().name()), "");
+        var _ = node.launch();
+        nodes.add(node);
+        follow(node);
+        return node.plan();
+    }
+
+    private SupervisedNode supervised(DemoNode node) {
+        return new SupervisedNode(node, program, () -> arguments(node), this::report);
+    }
+
+    private List<String> arguments(DemoNode node) {
+        List<String> arguments =
+                new ArrayList<>(node.arguments(plans(), ProcessHandle.current().pid()));
+        arguments.addAll(List.of("--demo-link", cuts().file().toString()));
+        return arguments;
+    }
+
+    List<SupervisedNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    private List<DemoNode> plans() {
+        return nodes.stream().map(SupervisedNode::plan).toList();
+    }
+
+    private List<Endpoint> running() {
+        return nodes.stream()
+                .filter(node -> node.state() == ProcessState.PROCESS_STATE_RUNNING)
+                .map(node -> node.plan().listen())
+                .toList();
+    }
+
+    DemoLoad load() {
+        return load;
+    }
+
+    private DemoCuts cuts() {
+        return Objects.requireNonNull(cuts);
+    }
+
+    boolean isCutOff(SupervisedNode node) {
+        return cuts().isCutOff(node.plan());
+    }
+
+    void cutOff(SupervisedNode node, boolean isCut) throws IOException {
+        cuts().set(node.plan(), isCut, running());
+        report(node.plan().name() + (isCut ? " is cut off from the other nodes." : " is connected again."));
+    }
+
+    void report(String news) {
+        console.out().println(news);
+        console.out().flush();
+    }
+
+    /** Reports nodes that end and come back, until the demonstration is stopped or its parent goes. */
+    void watch() {
+        founders().forEach(this::follow);
+        while (goesOn()) {
+            if (parent.isPresent() && !parent.get().isAlive()) {
+                return;
+            }
+        }
+    }
+
+    /** The nodes that {@link #start} has waited for. */
+    List<SupervisedNode> founders() {
+        return nodes.stream().filter(node -> !node.plan().isAdded()).toList();
+    }
+
+    private void follow(SupervisedNode node) {
+        Thread.ofPlatform().daemon().name("demo-" + node.plan().name()).start(() -> {
+            while (goesOn()) {
+                node.look();
+            }
+        });
+    }
+
+    /** Waits a moment. */
+    private boolean goesOn() {
+        return !Uninterruptibles.awaitUninterruptibly(stopping, LOOK);
+    }
+
+    /**
+     * Stops every child, and every node that a person started again by the printed command: asks first, kills after a
+     * while.
+     */
+    synchronized void stop() {
+        stopping.countDown();
+        load.stop();
+        List<ProcessHandle> own =
+                nodes.stream().flatMap(node -> node.release().stream()).toList();
+        List<ProcessHandle> all = Stream.concat(own.stream(), Processes.ofThisDemo().stream())
+                .distinct()
+                .toList();
+        all.forEach(ProcessHandle::destroy);
+        try {
+            Processes.signal("CONT", all);
+        } catch (IOException | InterruptedException ended) {
+            // A node may have ended already. One that stays paused is killed below.
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
+        all.forEach(node -> Child.awaitStop(node, deadline));
+        if (port != null) {
+            port.close();
+        }
+        if (cuts != null) {
+            cuts.delete();
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package io.dotkv.transfer;
+
+import static io.dotkv.cli.api.UsageException.refuse;
+
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.LevelOption;
+import io.dotkv.cli.format.PageCursor;
+import io.dotkv.cli.input.BadLine;
+import io.dotkv.cli.option.ClientOptions;
+import io.dotkv.cli.option.PrefixOption;
+import io.dotkv.cli.option.StrictOption;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.keys.Keys;
+import io.dotkv.client.keys.Scan;
+import io.dotkv.client.strict.StrictScan;
+import io.dotkv.transfer.csv.BadCsv;
+import io.dotkv.transfer.csv.CsvWriter;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dotkv dump}. */
+@Command(
+        name = "dump",
+        description = {
+            "Writes every key with its content to standard output, in byte order of the keys, in the "
+                    + "format that load reads.",
+            "jsonl holds everything: counters, sets, flags, maps, sorted sets, lists and siblings. A large collection takes several lines.",
+            "tsv holds one plain value of each key, as raw bytes. Anything else (other types, siblings, a "
+                    + "tab in the key, a line break anywhere) is skipped, counted and reported.",
+            "csv holds one plain value of each key, as text below the header key,value. Other types, siblings,"
+                    + " binary data and expiries are left out, counted and reported.",
+            "Pages are read one after the other and are not one consistent snapshot.",
+            "Strict keys are written only with --strict, without their versions. Load them with --strict."
+        },
+        exitCodeList = {
+            "0:everything was written",
+            ExitCode.LINE_USAGE,
+            "4:unavailable: the dump is incomplete",
+            "6:refused: some data cannot be written in this format and was skipped, or the node refused the scan",
+            ExitCode.LINE_INTERNAL
+        })
+public final class DumpCommand extends ConsoleCommand {
+    /** What to write of a key with several values. */
+    enum Siblings {
+        /** The newest value. */
+        NEWEST,
+        /**
+         * All values. With tsv and csv each on a line of its own, the newest last: the last is the one that a load
+         * keeps.
+         */
+        ALL;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private static final int SHOWN = 10;
+    private static final int MAX_PAGE_SIZE = 10_000;
+
+    /** In a page of strict keys. */
+    private static final int MOST_GROUPS = 1000;
+
+    private long entries;
+    private long conflicts;
+    private Bytes lastConflict = Bytes.EMPTY;
+    private long typed;
+    private long unwritable;
+    private long expiring;
+
+    /** How many elements of the present key were written. */
+    private long offset;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    private FileFormat format = FileFormat.JSONL;
+
+    @Mixin
+    private CsvWriter csv = new CsvWriter();
+
+    @Option(
+            names = "--siblings",
+            paramLabel = "WHICH",
+            description =
+                    "Which siblings to write: ${COMPLETION-CANDIDATES}. Default: all with jsonl, otherwise newest.")
+    private @Nullable Siblings siblings;
+
+    @Mixin
+    private PrefixOption prefix = new PrefixOption();
+
+    @Option(
+            names = "--local",
+            description = "Read only the local storage of the one --endpoint; no other node is read or repaired.")
+    private boolean local;
+
+    @Option(
+            names = "--page-size",
+            paramLabel = "COUNT",
+            description = "Number of keys per page, 1 to 10000. Default: ${DEFAULT-VALUE}.")
+    private int pageSize = 1000;
+
+    @Mixin
+    private StrictOption strict = new StrictOption();
+
+    @Mixin
+    private LevelOption level = new LevelOption();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    @Override
+    public Integer call() throws IOException {
+        refuse(pageSize < 1 || pageSize > MAX_PAGE_SIZE, "--page-size is 1 to " + MAX_PAGE_SIZE + ", not " + pageSize);
+        refuse(
+                csv.isGiven() && format != FileFormat.CSV,
+                "--delimiter, --no-header, --bom and --verbatim need --format csv");
+        if (!console.bytes().lockFile()) {
+            console.say(
+                    "another process loads, or dumps into, the file that is the standard output. Nothing was written.");
+            return ExitCode.REFUSED;
+        }
+        try (DotKv db = options.open()) {
+            PageCursor<DumpEntry> source = source(db);
+            LargeKeys large = local ? new LocalElements(localScan(db)) : new ClusterElements(db, level.level());
+            for (boolean isFirst = true; source.hasNext(); isFirst = false) {
+                List<DumpEntry> page = source.next();
+                if (isFirst && format == FileFormat.CSV) {
+                    console.data().writeBytes(csv.head());
+                }
+                for (DumpEntry entry : page) {
+                    entries++;
+                    write(entry, large);
+                }
+            }
+            console.out().flush();
+        } catch (DotKvException failure) {
+            console.say("the dump is incomplete: it ended after " + DisplayText.count(entries, "key", "keys") + ".");
+            throw failure;
+        }
+        return finish();
+    }
+
+    private PageCursor<DumpEntry> source(DotKv db) {
+        if (strict.isGiven()) {
+            StrictScan scan = StrictScan.prefix(prefix.text()).withPageSize(Math.min(pageSize, MOST_GROUPS));
+            return PageCursor.of(scan, StrictScan::after, db.strict(Codec.binary())::page)
+                    .map(DumpEntry::of);
+        } else if (local) {
+            return new PageCursor<>(localScan(db)::page);
+        }
+        Keys<Bytes, Bytes> keys = db.keys(Codec.binary(), Codec.binary()).withConsistency(level.level());
+        return PageCursor.of(
+                Scan.prefix(prefix.text()).withPageSize(pageSize).withoutLargeCollections(),
+                Scan::after,
+                scan -> IncrementedKeys.asValues(keys, keys.contentPage(scan)));
+    }
+
+    private LocalScan localScan(DotKv db) {
+        return new LocalScan(db, options.only("--local looks at one node"), Bytes.of(prefix.text()), pageSize);
+    }
+
+    /** The elements of large collections go first, because their first line replaces the key. */
+    private void write(DumpEntry entry, LargeKeys large) throws IOException {
+        if (format != FileFormat.JSONL || entry.content().large().isEmpty()) {
+            write(entry);
+            return;
+        }
+        offset = 0;
+        Content<Bytes> rest = large.read(entry.key(), (elements, expiresAt) -> {
+            DumpEntry part = new DumpEntry(entry.key(), elements, Optional.of(new DumpEntry.Part(offset, expiresAt)));
+            offset += part.elements();
+            if (part.elements() > 0) {
+                write(part);
+            }
+        });
+
+        if (!rest.isEmpty()) {
+            write(new DumpEntry(entry.key(), rest));
+        }
+    }
+
+    private void write(DumpEntry entry) throws IOException {
+        boolean conflict = entry.hasSiblings();
+        conflicts += conflict && !entry.key().equals(lastConflict) ? 1 : 0;
+        lastConflict = conflict ? entry.key() : lastConflict;
+        switch (format) {
+            case JSONL -> line(conflict && siblings == Siblings.NEWEST ? entry.newest() : entry);
+            case TSV, CSV -> {
+                expiring += entry.hasExpiringValue() ? 1 : 0;
+                typed += entry.hasTypes() ? 1 : 0;
+                List<Bytes> values = entry.plainValues();
+                int written = siblings == Siblings.ALL ? values.size() : Math.min(1, values.size());
+                for (Bytes value : values.subList(0, written).reversed()) {
+                    line(DumpEntry.plain(entry.key(), value));
+                }
+            }
+        }
+    }
+
+    private void line(DumpEntry entry) throws IOException {
+        try {
+            if (format == FileFormat.CSV) {
+                console.data()
+                        .writeBytes(csv.row(
+                                entry.key().toByteArray(),
+                                entry.plainValues().getFirst().toByteArray()));
+            } else {
+                console.data().writeBytes(format.ofLines().write(entry).toByteArray());
+            }
+            console.data().write('\n');
+        } catch (BadLine | BadCsv cannot) {
+            unwritable++;
+            if (unwritable <= SHOWN) {
+                console.say(DisplayText.text(entry.key()) + " was skipped: " + cannot.getMessage() + ".");
+            }
+        }
+    }
+
+    /** Says what was left out. What was asked for is no failure. */
+    private int finish() {
+        boolean all = siblings == Siblings.ALL || (siblings == null && format == FileFormat.JSONL);
+        if (conflicts > 0) {
+            console.say(DisplayText.count(conflicts, "key has", "keys have") + " several values, written concurrently; "
+                    + (all ? "all were written." : "the newest was written; --siblings all writes each."));
+        }
+        if (typed > 0) {
+            console.say(DisplayText.count(typed, "key has", "keys have")
+                    + " counters, sets, flags or maps, which were skipped: " + format + " has plain values only.");
+        }
+        if (expiring > 0) {
+            console.say(DisplayText.count(expiring, "key has", "keys have") + " an expiry, which " + format
+                    + " cannot hold: after a load, the values would stay for ever.");
+        }
+        csv.notices().forEach(console::say);
+        if (unwritable > 0) {
+            console.say(DisplayText.count(unwritable, "entry", "entries") + " skipped.");
+        }
+        boolean complete = typed == 0
+                && (expiring == 0 || format != FileFormat.CSV)
+                && unwritable == 0
+                && (conflicts == 0 || siblings != null || all);
+        if (!complete) {
+            console.say("--format jsonl holds everything.");
+        }
+        return complete ? ExitCode.OK : ExitCode.REFUSED;
+    }
+}

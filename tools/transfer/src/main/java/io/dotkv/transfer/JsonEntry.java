@@ -1,0 +1,151 @@
+package io.dotkv.transfer;
+
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.MalformedJsonException;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.format.ContentJson;
+import io.dotkv.cli.format.Fields;
+import io.dotkv.cli.input.BadLine;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes one entry in JSON. It refuses invalid input with an explanation. Not thread-safe. */
+final class JsonEntry {
+    private static final String SHAPE = "one object such as {\"key\":\"…\",\"value\":\"…\"}";
+
+    private @Nullable Bytes key;
+    private @Nullable Bytes value;
+    private @Nullable Content<Bytes> content;
+
+    private @Nullable Long offset;
+    private @Nullable Instant expiresAt;
+
+    private JsonEntry() {}
+
+    static String write(DumpEntry entry) {
+        Fields line = new Fields().bytes("key", "rawKey", entry.key());
+        entry.part().ifPresent(part -> line.with("offset", part.offset()).with("expiresAt", part.expiresAt()));
+        return Json.of(entry.onlyValue()
+                .map(value -> line.bytes("value", "rawValue", value))
+                .orElseGet(() -> line.with("content", ContentJson.DUMP.fields(entry.content()))));
+    }
+
+    static DumpEntry read(String line) throws BadLine {
+        JsonEntry entry = new JsonEntry();
+        try (JsonReader reader = new JsonReader(new StringReader(line))) {
+            reader.setStrictness(Strictness.STRICT);
+            entry.read(reader);
+        } catch (EOFException e) {
+            throw new BadLine("it ends within its JSON; a line holds " + SHAPE);
+        } catch (MalformedJsonException | JsonParseException | IllegalStateException e) {
+            throw new BadLine("it is not JSON; a line holds " + SHAPE);
+        } catch (IOException impossible) {
+            throw new IllegalStateException("text is always read", impossible);
+        }
+        return entry.entry();
+    }
+
+    private void read(JsonReader reader) throws IOException, BadLine {
+        reader.beginObject();
+        while (reader.hasNext()) {
+            String name = reader.nextName();
+            switch (name) {
+                case "key" -> key = once("key", key, utf8(text(name, reader)));
+                case "rawKey", "raw_key" -> key = once("key", key, base64(name, text(name, reader)));
+                case "value" -> value = once("value", value, utf8(text(name, reader)));
+                case "rawValue", "raw_value" -> value = once("value", value, base64(name, text(name, reader)));
+                case "content" -> content = once("content", content, content(reader));
+                case "offset" ->
+                    offset = once("offset", offset, ContentParser.number(JsonParser.parseReader(reader), "offset"));
+                case "expiresAt", "expires_at" ->
+                    expiresAt = once("expiresAt", expiresAt, ContentParser.time(JsonParser.parseReader(reader)));
+                default ->
+                    throw new BadLine(
+                            "it has \"" + name
+                                    + "\"; only key, rawKey, value, rawValue and content may stand in it, and offset and expiresAt with elements");
+            }
+        }
+        reader.endObject();
+        if (reader.peek() != JsonToken.END_DOCUMENT) {
+            throw new BadLine("something follows its JSON; a line holds " + SHAPE);
+        }
+    }
+
+    private DumpEntry entry() throws BadLine {
+        if (key == null) {
+            throw new BadLine("it has no key and no rawKey");
+        }
+        if ((value == null) == (content == null)) {
+            throw new BadLine(
+                    value == null ? "it has no value, no rawValue and no content" : "it has a value and a content");
+        }
+        DumpEntry entry =
+                value == null ? new DumpEntry(key, Objects.requireNonNull(content)) : DumpEntry.plain(key, value);
+        return offset == null && expiresAt == null ? entry : part(entry);
+    }
+
+    private DumpEntry part(DumpEntry entry) throws BadLine {
+        Set<DataType> types = entry.content().types();
+        if (offset == null || offset < 0 || types.size() != 1 || !CollectionWriter.TYPES.containsAll(types)) {
+            throw new BadLine(
+                    "offset and expiresAt are for a part of a large collection: an offset from 0, and one set, map,"
+                            + " sortedSet or list as its content. Other expiries stand in the content");
+        }
+        return new DumpEntry(
+                entry.key(), entry.content(), Optional.of(new DumpEntry.Part(offset, Optional.ofNullable(expiresAt))));
+    }
+
+    private static Content<Bytes> content(JsonReader reader) throws BadLine {
+        Content<Bytes> content = ContentParser.content(JsonParser.parseReader(reader));
+        if (content.isEmpty() && content.expiries().isEmpty()) {
+            throw new BadLine("its content is empty");
+        }
+        return content;
+    }
+
+    private static <T> T once(String what, @Nullable T before, T now) throws BadLine {
+        if (before != null) {
+            throw new BadLine("it has its " + what + " twice");
+        }
+        return now;
+    }
+
+    private static String text(String name, JsonReader reader) throws IOException, BadLine {
+        if (reader.peek() != JsonToken.STRING) {
+            throw new BadLine("its " + name + " is not text: write it in quotes");
+        }
+        return reader.nextString();
+    }
+
+    static Bytes base64(String name, String text) throws BadLine {
+        try {
+            return Bytes.copyOf(
+                    Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
+        } catch (IllegalArgumentException malformed) {
+            throw new BadLine("its " + name + " is not base64");
+        }
+    }
+
+    /** Half of a surrogate pair can be written in JSON, but is no text. */
+    static Bytes utf8(String text) throws BadLine {
+        try {
+            return Bytes.of(text);
+        } catch (IllegalArgumentException malformed) {
+            throw new BadLine("its text has half of a surrogate pair");
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.dotkv.transfer;
+
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Reads a key with large collections in bounded memory. */
+interface LargeKeys {
+
+    /** Takes some elements of one collection. */
+    interface Parts {
+        /** @param expiresAt of the collection */
+        void take(Content<Bytes> elements, Optional<Instant> expiresAt) throws IOException;
+    }
+
+    /**
+     * Passes all elements of the large collections of a key: first those of a list, in its order. Returns what else the
+     * key holds, with the collections that have become small since a scan found them large.
+     */
+    Content<Bytes> read(Bytes key, Parts parts) throws IOException;
+}

@@ -1,0 +1,159 @@
+package io.dotkv.transfer;
+
+import io.dotkv.cli.format.PageCursor;
+import io.dotkv.client.admin.storage.StoredRow;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Content;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.kernel.types.LiveElements;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the large collections in the storage of one node, which has their elements in the order of digests. */
+record LocalElements(LocalScan scan) implements LargeKeys {
+
+    private static final int PAGE_ROWS = 1_000;
+    private static final long LINE_BYTES = 1 << 20;
+
+    /** So much of a list is sorted in one pass over its rows. */
+    private static final long PASS_BYTES = 32 << 20;
+
+    private static final long ELEMENT_BYTES = 200;
+
+    /** Takes the leaves of some elements. */
+    private interface Leaves {
+        void take(List<Leaf> leaves) throws IOException;
+    }
+
+    @Override
+    public Content<Bytes> read(Bytes key, Parts parts) throws IOException {
+        long wallMillis = System.currentTimeMillis();
+        Key name = new Key(io.dotkv.kernel.Bytes.wrap(key.toByteArray()));
+        Row owner = row(name).liveAt(wallMillis);
+        for (Kind kind : ElementRows.kinds().reversed()) {
+            if (!LargeCollections.heads(owner, kind).isEmpty()) {
+                ElementRows rows = new ElementRows(name, kind);
+                LiveElements live = LiveElements.of(row(rows.control()), wallMillis);
+
+                if (kind == Kind.LIST) {
+                    list(rows, owner, live, parts);
+                } else {
+                    each(
+                            rows,
+                            owner,
+                            live,
+                            leaves -> parts.take(scan.content(key, live.withOwnExpiries(leaves)), deadline(live)));
+                }
+            }
+        }
+        return Contents.withoutLarge(scan.content(
+                key,
+                owner.leaves().stream()
+                        .filter(leaf -> Optional.ofNullable(ElementLeaves.kindOf(leaf)).stream()
+                                .allMatch(kind ->
+                                        LargeCollections.heads(owner, kind).isEmpty()))
+                        .toList()));
+    }
+
+    private static Optional<Instant> deadline(LiveElements live) {
+        return Optional.of(live.deadlineMillis()).filter(millis -> millis != 0).map(Instant::ofEpochMilli);
+    }
+
+    private Row row(Key key) {
+        Bytes wanted = LocalScan.bytes(key.bytes());
+        return scan.rows(wanted, 1).next().stream()
+                .filter(first -> first.key().equals(wanted))
+                .map(LocalScan::row)
+                .findFirst()
+                .orElse(Row.EMPTY);
+    }
+
+    /** An element can have leaves both in its row and in that of the key. They are passed together. */
+    private void each(ElementRows rows, Row owner, LiveElements live, Leaves taker) throws IOException {
+        var inline = ElementLeaves.byName(rows.kind(), owner.leaves());
+        Bytes control = LocalScan.bytes(rows.control().bytes());
+        for (PageCursor<StoredRow> pages = scan.rows(control, PAGE_ROWS); pages.hasNext(); ) {
+            List<Leaf> leaves = new ArrayList<>();
+            for (StoredRow stored : pages.next()) {
+                List<Leaf> element = stored.key().equals(control)
+                        ? List.of()
+                        : live.in(LocalScan.row(stored)).leaves();
+                if (!element.isEmpty()) {
+                    leaves.addAll(element);
+                    leaves.addAll(Objects.requireNonNullElse(
+                            inline.remove(ElementLeaves.nameOf(element.getFirst())), List.of()));
+                }
+            }
+            taker.take(leaves);
+        }
+        taker.take(inline.values().stream().flatMap(List::stream).toList());
+    }
+
+    /** Each pass selects the first elements behind those of the pass before. */
+    private void list(ElementRows rows, Row owner, LiveElements live, Parts parts) throws IOException {
+        Selection first = new Selection(io.dotkv.kernel.Bytes.EMPTY);
+        while (true) {
+            each(rows, owner, live, first::add);
+            List<Bytes> line = new ArrayList<>();
+            long bytes = 0;
+            for (Element element : first.elements.values()) {
+                line.add(LocalScan.bytes(element.value()));
+                bytes += element.value().length();
+                if (line.size() == PAGE_ROWS || bytes >= LINE_BYTES) {
+                    parts.take(Contents.ofList(line), deadline(live));
+                    line = new ArrayList<>();
+                    bytes = 0;
+                }
+            }
+            parts.take(Contents.ofList(line), deadline(live));
+            if (first.end == null) {
+                return;
+            }
+            first = new Selection(first.end);
+        }
+    }
+
+    /** The first elements from a position on that fit into a pass. */
+    private static final class Selection {
+
+        private final io.dotkv.kernel.Bytes start;
+        private final TreeMap<io.dotkv.kernel.Bytes, Element> elements = new TreeMap<>();
+        private long bytes;
+
+        /** The first position that did not fit. */
+        private io.dotkv.kernel.@Nullable Bytes end;
+
+        Selection(io.dotkv.kernel.Bytes start) {
+            this.start = start;
+        }
+
+        void add(List<Leaf> leaves) {
+            for (List<Leaf> some : ElementLeaves.byName(Kind.LIST, leaves).values()) {
+                Element element = ElementLeaves.element(Kind.LIST, some);
+                if (new Range(start, end).contains(element.order())) {
+                    elements.put(element.order(), element);
+                    bytes += ELEMENT_BYTES + element.sizeBytes();
+                }
+                while (bytes > PASS_BYTES && elements.size() > 1) {
+                    Element last = elements.pollLastEntry().getValue();
+                    bytes -= ELEMENT_BYTES + last.sizeBytes();
+                    end = last.order();
+                }
+            }
+        }
+    }
+}

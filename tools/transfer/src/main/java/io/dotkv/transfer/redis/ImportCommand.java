@@ -1,0 +1,180 @@
+package io.dotkv.transfer.redis;
+
+import static io.dotkv.cli.api.UsageException.refuse;
+
+import io.dotkv.cli.api.Connection;
+import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.EndpointOption;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Interruption;
+import io.dotkv.cli.api.LevelOption;
+import io.dotkv.cli.option.OutputOption;
+import io.dotkv.cli.option.StrictOption;
+import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Retry;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dotkv import}. */
+@Command(
+        name = "import",
+        description = {
+            "Copies one database of a running Redis or Valkey, with types and expiry.",
+            "It takes strings, hashes, sets, sorted sets and lists. Each key replaces the one of its name, so an "
+                    + "import can be repeated. It only reads the source, and takes no snapshot: stop the writers "
+                    + "first for an exact copy.",
+            "Keys that it cannot take are listed on standard error: streams, types of modules, hashes whose fields "
+                    + "expire, and keys or values that are too large. A source in cluster mode is refused.",
+            "The variables DOTKV_SOURCE_USER and DOTKV_SOURCE_PASSWORD give what the URL leaves out. Prefer them: "
+                    + "other users of the machine can see a command line."
+        },
+        footer = "%n--output raw prints the number of imported keys.",
+        exitCodeList = {
+            "0:every key was imported",
+            ExitCode.LINE_USAGE,
+            "4:unavailable: the source or the cluster could not be reached; run it again",
+            "5:unknown outcome: the cluster did not answer a write; run it again",
+            "6:refused: some keys were left out, or the source refuses the import",
+            ExitCode.LINE_INTERNAL
+        })
+public final class ImportCommand extends ConsoleCommand {
+
+    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d+):keys=(\\d{1,18})");
+
+    /* A list, because the parser would print a word that is too many, with the password in it. */
+    @Parameters(
+            paramLabel = "URL",
+            arity = "1..*",
+            hideParamSyntax = true,
+            description = "The source: " + SourceUrl.FORM + ".")
+    private List<String> urls = List.of();
+
+    @Option(
+            names = "--match",
+            paramLabel = "PATTERN",
+            description = "Only the keys that match this pattern of SCAN. Default: all.")
+    private String pattern = "*";
+
+    @Option(
+            names = "--in-flight",
+            paramLabel = "COUNT",
+            description = "Number of keys in flight, each with a connection to the source. Default: ${DEFAULT-VALUE}.")
+    private int inFlight = 32;
+
+    @Option(
+            names = "--patience",
+            paramLabel = "TIME",
+            defaultValue = "30s",
+            description = "How long to retry a write, and to wait for the source. Default: ${DEFAULT-VALUE}.")
+    private Duration patience = Duration.ofSeconds(30);
+
+    @Mixin
+    private SourceTls tls = new SourceTls();
+
+    @Mixin
+    private StrictOption strict = new StrictOption();
+
+    @Mixin
+    private LevelOption level = new LevelOption();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Mixin
+    private EndpointOption endpoint = new EndpointOption();
+
+    @Option(
+            names = {"-t", "--timeout"},
+            paramLabel = "TIME",
+            defaultValue = "5s",
+            description = "Timeout of each attempt of a write. Default: ${DEFAULT-VALUE}.")
+    private Duration timeout = Duration.ofSeconds(5);
+
+    @Override
+    public Integer call() throws InterruptedException {
+        refuse(urls.size() > 1, "import takes one URL");
+        refuse(inFlight < 1 || inFlight > 1_000, "--in-flight is 1 to 1000, not " + inFlight);
+        SourceUrl url = SourceUrl.parse(urls.getFirst())
+                .orLogin(
+                        console.variable("DOTKV_SOURCE_USER").orElse(""),
+                        console.variable("DOTKV_SOURCE_PASSWORD").orElse(""));
+        refuse(!url.user().isEmpty() && url.password().isEmpty(), "the user of the source needs a password");
+        SSLSocketFactory sockets = tls.socketsFor(url);
+        Supplier<SourceConnection> connections = () -> new SourceConnection(url, sockets, patience);
+        try (SourceConnection source = connections.get();
+                DotKv db = open()) {
+            ImportTarget target = strict.isGiven() ? new StrictTarget(db) : new OrdinaryTarget(db, level.level());
+            ImportTally tally = survey(source, url);
+            try (Interruption interruption = Interruption.showing(() -> interrupt(tally))) {
+                try (Importer importer = new Importer(
+                        Stream.generate(connections).limit(inFlight).toList(), target, tally)) {
+                    if (!tally.isStopped()) {
+                        importer.scan(source, pattern);
+                    }
+                }
+                return interruption.begun() ? ExitCode.INTERRUPTED : tally.finish(output.form());
+            }
+        }
+    }
+
+    private DotKv open() {
+        return Connection.open(endpoint.settings(patience)
+                        .retry(Retry.FAIL_OVER)
+                        .discovery(true)
+                        .maxInFlight(inFlight)
+                        .maxPendingBytes(Long.MAX_VALUE))
+                .withAttemptTimeout(timeout);
+    }
+
+    /** Finds out what the source is. A tally that has stopped says why it cannot be imported. */
+    private ImportTally survey(SourceConnection source, SourceUrl url) {
+        ImportTally refused = new ImportTally(console, 0);
+        String info;
+        try {
+            info = info(source);
+            if (ClusterMode.isOn(source, info)) {
+                refused.refuse(ExitCode.REFUSED, url + " is in cluster mode, and has only a part of the keys");
+                return refused;
+            }
+        } catch (SourceException gone) {
+            refused.refuse(gone.exitCode(), String.valueOf(gone.getMessage()));
+            return refused;
+        }
+        long expected = 0;
+        for (Matcher found = DATABASE.matcher(info); found.find(); ) {
+            long keys = Long.parseLong(found.group(2));
+            if (found.group(1).equals(Integer.toString(url.database()))) {
+                expected = pattern.equals("*") ? keys : 0;
+            } else {
+                console.say("database " + found.group(1) + " of the source has "
+                        + DisplayText.count(keys, "key", "keys") + ", which this import leaves out.");
+            }
+        }
+        return new ImportTally(console, expected);
+    }
+
+    /** Empty for a user that may read keys without being allowed this. */
+    private static String info(SourceConnection source) {
+        try {
+            return SourceConnection.text(source.call("INFO"));
+        } catch (NotImported _) {
+            return "";
+        }
+    }
+
+    private void interrupt(ImportTally tally) {
+        tally.stop(ExitCode.INTERRUPTED, "interrupted");
+        var _ = tally.finish(output.form());
+        var _ = console.bytes().flushed();
+    }
+}

@@ -1,0 +1,144 @@
+package io.dotkv.transfer.redis;
+
+import io.dotkv.cli.api.Console;
+import io.dotkv.cli.api.DisplayText;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.cli.api.Json;
+import io.dotkv.cli.api.Table;
+import io.dotkv.cli.format.Output;
+import io.dotkv.cli.format.Progress;
+import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.data.Bytes;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Counts what becomes of the keys, and shows it. Each key that is left out gets a line at once. Any thread. */
+final class ImportTally {
+
+    private static final int MOST_LISTED = 1_000;
+
+    private final Console console;
+    private final Progress progress;
+    private final long expectedKeys;
+    private final long startNanos = System.nanoTime();
+    private final Map<CollectionKind, Long> imported = new EnumMap<>(CollectionKind.class);
+    private final Map<NotImported.Why, Long> skipped = new EnumMap<>(NotImported.Why.class);
+    private final List<Map<String, Object>> listed = new ArrayList<>();
+    private long elements;
+    private long vanished;
+    private int stoppedWith = ExitCode.OK;
+
+    /** @param expectedKeys 0 if that is not known */
+    ImportTally(Console console, long expectedKeys) {
+        this.console = console;
+        this.progress = new Progress(console);
+        this.expectedKeys = expectedKeys;
+    }
+
+    synchronized void imported(CollectionKind kind) {
+        imported.merge(kind, 1L, Long::sum);
+        showProgress();
+    }
+
+    synchronized void elements(int count) {
+        elements += count;
+        showProgress();
+    }
+
+    /** A key has expired or was deleted since the scan found it. */
+    synchronized void vanished() {
+        vanished++;
+    }
+
+    synchronized void skipped(Bytes key, NotImported.Why why, String sentence) {
+        skipped.merge(why, 1L, Long::sum);
+        progress.say("key " + DisplayText.line(key) + " was not imported: " + sentence);
+        if (listed.size() < MOST_LISTED) {
+            Map<String, Object> entry = new LinkedHashMap<>();
+            key.text().ifPresentOrElse(text -> entry.put("key", text), () -> entry.put("rawKey", key));
+            entry.put("reason", why);
+            entry.put("message", sentence);
+            listed.add(entry);
+        }
+    }
+
+    /** The import cannot go on. The first reason is told; an unknown outcome always decides the exit code. */
+    synchronized void stop(int exitCode, String sentence) {
+        if (stoppedWith == ExitCode.OK) {
+            progress.say(sentence.replaceFirst("(?<![.?])$", ".") + " The import is incomplete: run it again.");
+        }
+        stoppedWith = stoppedWith == ExitCode.OK || exitCode == ExitCode.UNKNOWN_OUTCOME ? exitCode : stoppedWith;
+    }
+
+    /** The import cannot begin. */
+    synchronized void refuse(int exitCode, String sentence) {
+        progress.say(sentence + ". Nothing was imported.");
+        stoppedWith = exitCode;
+    }
+
+    synchronized boolean isStopped() {
+        return stoppedWith != ExitCode.OK;
+    }
+
+    synchronized void showProgress() {
+        if (progress.isDue()) {
+            long done = sum(imported) + sum(skipped) + vanished;
+            progress.show(
+                    done,
+                    expectedKeys,
+                    (expectedKeys == 0
+                                    ? ""
+                                    : String.format(Locale.ROOT, "%3d %%  ", Math.min(100, 100 * done / expectedKeys)))
+                            + String.format(Locale.ROOT, "%,d imported, %,d elements", sum(imported), elements)
+                            + (skipped.isEmpty() ? "" : ", " + DisplayText.number(sum(skipped)) + " skipped"));
+        }
+    }
+
+    private static long sum(Map<?, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Prints the result, and returns the exit code. */
+    synchronized int finish(Output form) {
+        progress.close();
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        switch (form) {
+            case RAW -> console.out().println(sum(imported));
+            case JSON -> console.out().println(Json.of(json(seconds)));
+            case TABLE -> table(seconds).printTo(console.out());
+        }
+        return isStopped() || skipped.isEmpty() ? stoppedWith : ExitCode.REFUSED;
+    }
+
+    private Map<String, Object> json(double seconds) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("complete", !isStopped());
+        json.put("imported", sum(imported));
+        json.put("importedByKind", imported);
+        json.put("elements", elements);
+        json.put("vanished", vanished);
+        json.put("skipped", sum(skipped));
+        json.put("skippedByReason", skipped);
+        json.put("skippedKeys", listed);
+        json.put("seconds", seconds);
+        return json;
+    }
+
+    private Table table(double seconds) {
+        Table table = new Table().row("imported", DisplayText.number(sum(imported)));
+        imported.forEach((kind, count) -> table.row(indented(kind), DisplayText.number(count)));
+        table.row("elements", DisplayText.number(elements))
+                .row("vanished", DisplayText.number(vanished))
+                .row("skipped", DisplayText.number(sum(skipped)));
+        skipped.forEach((why, count) -> table.row(indented(why), DisplayText.number(count)));
+        return table.row("seconds", String.format(Locale.ROOT, "%,.1f", seconds));
+    }
+
+    private static String indented(Enum<?> label) {
+        return "  " + label.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

@@ -1,0 +1,257 @@
+package io.dotkv.transfer.redis;
+
+import com.google.common.base.Throwables;
+import io.dotkv.cli.api.ExitCode;
+import io.dotkv.client.data.Bytes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * A connection to the source, which is opened when it is needed. It only reads, so a command is sent again once when
+ * the connection has broken. The address may then lead to another server, for which a cursor means something else. So a
+ * reading goes on only at a server with the same {@code run_id}. Replies are longs, byte arrays, lists of these, and
+ * null. One thread.
+ */
+final class SourceConnection implements AutoCloseable {
+
+    private static final Pattern RUN_ID = Pattern.compile("(?m)^run_id:(\\S+)");
+
+    private final SourceUrl url;
+    private final @Nullable SSLSocketFactory tls;
+    private final int timeoutMillis;
+    private @Nullable Connection open;
+    private boolean hasFieldExpiries = true;
+
+    /** The run_id of the server of the last connection: empty if that does not tell it, and null before the first. */
+    private @Nullable String runId;
+
+    /** Whether the next command goes on from the replies before. */
+    private boolean continues;
+
+    SourceConnection(SourceUrl url, @Nullable SSLSocketFactory tls, Duration timeout) {
+        this.url = url;
+        this.tls = tls;
+        this.timeoutMillis = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
+    }
+
+    /** Says that the next command depends on no reply before. */
+    void beginAnew() {
+        continues = false;
+    }
+
+    /**
+     * @param words bytes, or what is sent as its text
+     * @throws NotImported for an error reply
+     * @throws SourceException if there is no reply
+     */
+    @Nullable
+    Object call(Object... words) {
+        return calls(List.of(List.of(words))).getFirst();
+    }
+
+    /** Several commands in one round trip. */
+    List<@Nullable Object> calls(List<List<?>> commands) {
+        List<@Nullable Object> replies;
+        try {
+            replies = open == null ? exchange(commands) : exchangeOrReopen(commands);
+        } catch (JedisConnectionException broken) {
+            close();
+            throw new SourceException(
+                    ExitCode.UNAVAILABLE,
+                    url + " cannot be read: " + Throwables.getRootCause(broken).getMessage());
+        } catch (OutOfMemoryError huge) {
+            // The library allocates a string of any announced length, and Redis cannot tell the length of a member.
+            close();
+            throw new NotImported(
+                    NotImported.Why.TOO_LARGE,
+                    "its elements do not fit into memory, or --in-flight is too high for them");
+        }
+        continues = true;
+        for (Object reply : replies) {
+            if (reply instanceof JedisDataException error) {
+                throw new NotImported(NotImported.Why.UNREADABLE, "the source says: " + error.getMessage());
+            }
+        }
+        return replies;
+    }
+
+    private List<@Nullable Object> exchangeOrReopen(List<List<?>> commands) {
+        try {
+            return exchange(commands);
+        } catch (JedisConnectionException broken) {
+            close();
+            return exchange(commands);
+        }
+    }
+
+    private List<@Nullable Object> exchange(List<List<?>> commands) {
+        Connection connection = open != null ? open : connect();
+        commands.forEach(words -> send(connection, words));
+        return new ArrayList<@Nullable Object>(connection.getMany(commands.size()));
+    }
+
+    private static void send(Connection connection, List<?> words) {
+        byte[][] all = words.stream()
+                .map(word -> word instanceof Bytes bytes ? bytes : Bytes.of(word.toString()))
+                .map(Bytes::toByteArray)
+                .toArray(byte[][]::new);
+        connection.sendCommand(() -> all[0], Arrays.copyOfRange(all, 1, all.length));
+    }
+
+    private Connection connect() {
+        Connection connection = new Connection(this::socket);
+        open = connection;
+        if (!url.password().isEmpty()) {
+            send(
+                    connection,
+                    url.user().isEmpty()
+                            ? List.of("AUTH", url.password())
+                            : List.of("AUTH", url.user(), url.password()));
+            // An error of AUTH can quote its arguments.
+            require(connection, _ -> "has not accepted the user and password");
+        }
+        if (url.database() != 0) {
+            send(connection, List.of("SELECT", url.database()));
+            require(connection, error -> "has refused the database: " + error);
+        }
+        requireSameServer(runIdOf(connection));
+        return connection;
+    }
+
+    private static String runIdOf(Connection connection) {
+        send(connection, List.of("INFO", "server"));
+        Matcher found = RUN_ID.matcher(connection.getMany(1).getFirst() instanceof byte[] info ? text(info) : "");
+        return found.find() ? found.group(1) : "";
+    }
+
+    private void requireSameServer(String found) {
+        if (runId != null && (!runId.equals(found) || (found.isEmpty() && continues))) {
+            close();
+            throw new SourceException(
+                    ExitCode.UNAVAILABLE,
+                    "the connection to " + url + " has broken, and "
+                            + (found.isEmpty()
+                                    ? "without INFO it is not known whether the same server answers now"
+                                    : "another server, or one that was restarted, answers now"));
+        }
+        runId = found;
+    }
+
+    private void require(Connection connection, UnaryOperator<String> sentence) {
+        if (connection.getMany(1).getFirst() instanceof JedisDataException error) {
+            close();
+            throw new SourceException(ExitCode.REFUSED, url + " " + sentence.apply(String.valueOf(error.getMessage())));
+        }
+    }
+
+    private Socket socket() {
+        Socket socket = new Socket();
+        try {
+            socket.connect(new InetSocketAddress(url.host(), url.port()), timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
+            socket.setTcpNoDelay(true);
+            if (tls == null) {
+                return socket;
+            }
+            SSLSocket secure = (SSLSocket) tls.createSocket(socket, url.host(), url.port(), true);
+            SSLParameters parameters = secure.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            secure.setSSLParameters(parameters);
+            secure.startHandshake();
+            return secure;
+        } catch (IOException e) {
+            try {
+                socket.close();
+            } catch (IOException also) {
+                e.addSuppressed(also);
+            }
+            throw new JedisConnectionException(e);
+        }
+    }
+
+    /** Whether one of these fields of a hash has an expiry of its own. Servers without the command have none. */
+    boolean expires(Bytes hash, List<Bytes> fields) {
+        if (!hasFieldExpiries || fields.isEmpty()) {
+            return false;
+        }
+        try {
+            Stream<Object> words = Stream.concat(Stream.of("HPTTL", hash, "FIELDS", fields.size()), fields.stream());
+            return list(call(words.toArray())).stream().anyMatch(left -> number(left) >= 0);
+        } catch (NotImported error) {
+            hasFieldExpiries = !String.valueOf(error.getMessage()).contains("unknown command");
+            if (hasFieldExpiries) {
+                throw error;
+            }
+            return false;
+        }
+    }
+
+    static long number(@Nullable Object reply) {
+        return as(Long.class, reply);
+    }
+
+    static Bytes bytes(@Nullable Object reply) {
+        return Bytes.copyOf(as(byte[].class, reply));
+    }
+
+    static String text(@Nullable Object reply) {
+        return new String(as(byte[].class, reply), StandardCharsets.UTF_8);
+    }
+
+    static List<?> list(@Nullable Object reply) {
+        return as(List.class, reply);
+    }
+
+    /** The next cursor and the items of a reply to one of the scans. */
+    static Map.Entry<String, List<Bytes>> page(@Nullable Object reply) {
+        List<?> parts = list(reply);
+        if (parts.size() != 2) {
+            throw strange();
+        }
+        return Map.entry(
+                text(parts.getFirst()),
+                list(parts.getLast()).stream().map(SourceConnection::bytes).toList());
+    }
+
+    private static <T> T as(Class<T> type, @Nullable Object reply) {
+        if (!type.isInstance(reply)) {
+            throw strange();
+        }
+        return type.cast(reply);
+    }
+
+    static NotImported strange() {
+        return new NotImported(NotImported.Why.UNREADABLE, "the source does not answer as Redis does");
+    }
+
+    @Override
+    public void close() {
+        Connection closing = open;
+        open = null;
+        try {
+            if (closing != null) {
+                closing.forceDisconnect();
+            }
+        } catch (IOException _) {
+            // Nothing was written that could be lost.
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.dotkv.transfer.redis;
+
+import com.google.common.collect.Lists;
+import io.dotkv.client.collections.CollectionKind;
+import io.dotkv.client.data.Bytes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One key of the source, which is read page by page. Pages are sized by the one before, to about half a megabyte. They
+ * form no snapshot. Keys with larger values take turns, so that the memory of the command suffices. One thread.
+ */
+final class SourceKey implements AutoCloseable {
+
+    /** No node takes more. */
+    static final int MAX_VALUE_BYTES = 16 << 20;
+
+    private static final int PAGE_BYTES = 512 << 10;
+    private static final int FIRST_COUNT = 2;
+    private static final int MOST_COUNT = 1_000;
+
+    private final SourceConnection source;
+    private final Semaphore turn;
+    private final Bytes name;
+    private final CollectionKind kind;
+    private final Optional<Instant> expiresAt;
+    private String cursor = "0";
+    private int count = FIRST_COUNT;
+    private boolean isAtEnd;
+    private boolean hasTurn;
+
+    /**
+     * An element.
+     *
+     * @param first a string, a member, a field, or the value in a list
+     * @param second the value of a field, or a score as text; else empty
+     */
+    record SourceItem(Bytes first, Bytes second) {
+
+        int sizeBytes() {
+            return first.size() + second.size();
+        }
+
+        double score() {
+            try {
+                return Double.parseDouble(second.text().orElse("").replace("inf", "Infinity"));
+            } catch (NumberFormatException _) {
+                throw SourceConnection.strange();
+            }
+        }
+    }
+
+    private SourceKey(
+            SourceConnection source, Semaphore turn, Bytes name, CollectionKind kind, Optional<Instant> expiresAt) {
+        this.source = source;
+        this.turn = turn;
+        this.name = name;
+        this.kind = kind;
+        this.expiresAt = expiresAt;
+    }
+
+    /** Empty if the key is gone. Its expiry counts from now, so that the clocks of both sides may differ. */
+    static Optional<SourceKey> open(SourceConnection source, Semaphore turn, Bytes name) {
+        source.beginAnew();
+        List<@Nullable Object> replies = source.calls(List.of(List.of("TYPE", name), List.of("PTTL", name)));
+        String type = SourceConnection.text(replies.getFirst());
+        long leftMillis = SourceConnection.number(replies.getLast());
+        if (type.equals("none") || leftMillis < -1) {
+            return Optional.empty();
+        }
+        CollectionKind kind = switch (type) {
+            case "string" -> CollectionKind.STRING;
+            case "set" -> CollectionKind.SET;
+            case "hash" -> CollectionKind.HASH;
+            case "zset" -> CollectionKind.SORTED_SET;
+            case "list" -> CollectionKind.LIST;
+            default -> throw new NotImported(NotImported.Why.TYPE, "DotKV has no type " + type);
+        };
+        return Optional.of(new SourceKey(
+                source,
+                turn,
+                name,
+                kind,
+                leftMillis < 0 ? Optional.empty() : Optional.of(Instant.now().plusMillis(leftMillis))));
+    }
+
+    Bytes name() {
+        return name;
+    }
+
+    CollectionKind kind() {
+        return kind;
+    }
+
+    Optional<Instant> expiresAt() {
+        return expiresAt;
+    }
+
+    /** The next elements; none at the end. */
+    List<SourceItem> next() {
+        List<SourceItem> items = List.of();
+        while (items.isEmpty() && !isAtEnd) {
+            items = switch (kind) {
+                case STRING -> string();
+                case LIST -> range();
+                case SET -> singles(scan("SSCAN"));
+                case SORTED_SET -> pairs(scan("ZSCAN"));
+                case HASH -> lasting(pairs(scan("HSCAN")));
+            };
+        }
+        long bytes = items.stream().mapToLong(SourceItem::sizeBytes).sum();
+        count = Math.clamp((long) PAGE_BYTES * items.size() / (bytes + 1), 1, Math.min(MOST_COUNT, 16 * count));
+        items.forEach(item -> requireSmall(Math.max(item.first.size(), item.second.size())));
+        if (bytes > 2 * PAGE_BYTES) {
+            takeTurn();
+        }
+        return items;
+    }
+
+    private void takeTurn() {
+        if (!hasTurn) {
+            turn.acquireUninterruptibly();
+            hasTurn = true;
+        }
+    }
+
+    @Override
+    public void close() {
+        turn.release(hasTurn ? 1 : 0);
+        hasTurn = false;
+    }
+
+    private static void requireSmall(long bytes) {
+        if (bytes > MAX_VALUE_BYTES) {
+            throw new NotImported(
+                    NotImported.Why.TOO_LARGE, "a value has " + bytes + " bytes, more than any node takes");
+        }
+    }
+
+    /** A short one takes one round trip. */
+    private List<SourceItem> string() {
+        isAtEnd = true;
+        List<@Nullable Object> replies = source.calls(List.of(
+                List.of("STRLEN", name), List.of("GETRANGE", name, 0, PAGE_BYTES - 1), List.of("EXISTS", name)));
+        requireSmall(SourceConnection.number(replies.getFirst()));
+        if (SourceConnection.number(replies.getLast()) == 0) {
+            return List.of();
+        }
+        Bytes start = SourceConnection.bytes(replies.get(1));
+        if (start.size() < PAGE_BYTES) {
+            return singles(List.of(start));
+        }
+        takeTurn();
+        Object whole = source.call("GET", name);
+        return whole == null ? List.of() : singles(List.of(SourceConnection.bytes(whole)));
+    }
+
+    private List<SourceItem> range() {
+        long from = Long.parseLong(cursor);
+        List<?> values = SourceConnection.list(source.call("LRANGE", name, from, from + count - 1));
+        cursor = Long.toString(from + values.size());
+        isAtEnd = values.size() < count;
+        return singles(values.stream().map(SourceConnection::bytes).toList());
+    }
+
+    private List<Bytes> scan(String command) {
+        Map.Entry<String, List<Bytes>> page = SourceConnection.page(source.call(command, name, cursor, "COUNT", count));
+        cursor = page.getKey();
+        isAtEnd = cursor.equals("0");
+        return page.getValue();
+    }
+
+    private static List<SourceItem> singles(List<Bytes> words) {
+        return words.stream().map(word -> new SourceItem(word, Bytes.EMPTY)).toList();
+    }
+
+    private static List<SourceItem> pairs(List<Bytes> words) {
+        return Lists.partition(words, 2).stream()
+                .map(pair -> new SourceItem(pair.getFirst(), pair.getLast()))
+                .toList();
+    }
+
+    /** A field that is copied without its expiry would stay for ever. */
+    private List<SourceItem> lasting(List<SourceItem> fields) {
+        if (source.expires(name, fields.stream().map(SourceItem::first).toList())) {
+            throw new NotImported(NotImported.Why.FIELD_EXPIRY, "fields of the hash have an expiry of their own");
+        }
+        return fields;
+    }
+}
