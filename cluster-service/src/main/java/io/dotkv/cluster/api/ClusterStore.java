@@ -16,7 +16,9 @@ public interface ClusterStore {
         /** The newest agreement that it knows; up to some hundred kilobytes. */
         AGREED,
         /** The record of its acceptor, as large. */
-        ACCEPTOR
+        ACCEPTOR,
+        /** The formats of the other members. A node can start without them. */
+        FORMATS
     }
 
     /**

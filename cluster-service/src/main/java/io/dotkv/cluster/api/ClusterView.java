@@ -1,6 +1,7 @@
 package io.dotkv.cluster.api;
 
 import com.google.common.collect.Lists;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import java.util.BitSet;
@@ -32,6 +33,17 @@ public record ClusterView(NodeId self, int expect, Optional<Agreement> agreement
     public Optional<Member> member(NodeId node) {
         int index = Collections.binarySearch(Lists.transform(members, Member::node), node);
         return index < 0 ? Optional.empty() : Optional.of(members.get(index));
+    }
+
+    /**
+     * The lowest format that the members of the agreement have announced; unknown if one of them has announced none.
+     */
+    public int format() {
+        return agreement.stream()
+                .flatMap(agreed -> agreed.state().members().stream())
+                .mapToInt(each -> member(each.node()).map(Member::format).orElse(Feature.UNKNOWN_FORMAT))
+                .min()
+                .orElse(Feature.UNKNOWN_FORMAT);
     }
 
     /** The node numbers of the members that are alive. */

@@ -1,5 +1,6 @@
 package io.dotkv.cluster.api;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.Comparator;
 import java.util.List;
@@ -7,7 +8,8 @@ import java.util.TreeSet;
 
 /**
  * The record of one member. Mergeable: the higher incarnation wins, at equal incarnation the worse health; boot is the
- * maximum of both, and of one and the same suspicion the accusers come together.
+ * maximum of both, and of one and the same suspicion the accusers come together. The format is the highest that is
+ * known of the higher incarnation.
  *
  * @param node its name
  * @param incarnation raised by the member itself only: at each start, and to refute a suspicion
@@ -20,6 +22,8 @@ import java.util.TreeSet;
  * @param sinceMillis wall time of this observer when the health changed, in milliseconds since 1970; never travels
  * @param accusers of a suspect, those who found on their own that it does not answer, in order of name: the first
  *     {@value #MAX_ACCUSERS} names, since more make no difference; else empty
+ * @param format the {@linkplain Feature format} of this incarnation. Unknown if the member announces none, or if the
+ *     record came through a node that does not know the field
  */
 public record Member(
         NodeId node,
@@ -31,7 +35,8 @@ public record Member(
         String noticedBy,
         String reason,
         long sinceMillis,
-        List<NodeId> accusers) {
+        List<NodeId> accusers,
+        int format) {
     /** The first accuser, and as many who confirm what it says as make a difference. */
     public static final int MAX_ACCUSERS = 4;
 
@@ -62,7 +67,7 @@ public record Member(
         }
     }
 
-    /** A record without accusers. */
+    /** A record without accusers, of a node of this release. */
     public Member(
             NodeId node,
             long incarnation,
@@ -73,7 +78,18 @@ public record Member(
             String noticedBy,
             String reason,
             long sinceMillis) {
-        this(node, incarnation, health, addresses, instance, boot, noticedBy, reason, sinceMillis, List.of());
+        this(
+                node,
+                incarnation,
+                health,
+                addresses,
+                instance,
+                boot,
+                noticedBy,
+                reason,
+                sinceMillis,
+                List.of(),
+                Feature.CURRENT_FORMAT);
     }
 
     /**
@@ -83,7 +99,8 @@ public record Member(
     public Member merge(Member other) {
         int order = PRECEDENCE.compare(this, other);
         Member winner = order >= 0 ? this : other;
-        Member merged = winner.withBoot(Math.max(boot, other.boot));
+        Member merged = winner.withBoot(Math.max(boot, other.boot))
+                .withFormat(incarnation == other.incarnation ? Math.max(format, other.format) : winner.format);
         return order != 0 || accusers.equals(other.accusers)
                 ? merged
                 : merged.with(merged.boot, merged.sinceMillis, allAccusers(other));
@@ -94,6 +111,7 @@ public record Member(
         int order = PRECEDENCE.compare(this, other);
         return boot > other.boot
                 || order > 0
+                || (incarnation == other.incarnation && format > other.format)
                 || (order == 0 && !allAccusers(other).equals(other.accusers));
     }
 
@@ -117,7 +135,25 @@ public record Member(
                 noticedBy,
                 reason,
                 newSinceMillis,
-                newAccusers);
+                newAccusers,
+                format);
+    }
+
+    public Member withFormat(int newFormat) {
+        return newFormat == format
+                ? this
+                : new Member(
+                        node,
+                        incarnation,
+                        health,
+                        addresses,
+                        instance,
+                        boot,
+                        noticedBy,
+                        reason,
+                        sinceMillis,
+                        accusers,
+                        newFormat);
     }
 
     public Member withBoot(int newBoot) {
@@ -128,11 +164,32 @@ public record Member(
     public Member withHealth(Health newHealth, NodeId noticer, String why) {
         List<NodeId> accuser = newHealth == Health.SUSPECT ? List.of(noticer) : List.of();
         return new Member(
-                node, incarnation, newHealth, addresses, instance, boot, noticer.name(), why, sinceMillis, accuser);
+                node,
+                incarnation,
+                newHealth,
+                addresses,
+                instance,
+                boot,
+                noticer.name(),
+                why,
+                sinceMillis,
+                accuser,
+                format);
     }
 
     public Member withIncarnation(long newIncarnation, String why) {
-        return new Member(node, newIncarnation, Health.ALIVE, addresses, instance, boot, node.name(), why, sinceMillis);
+        return new Member(
+                node,
+                newIncarnation,
+                Health.ALIVE,
+                addresses,
+                instance,
+                boot,
+                node.name(),
+                why,
+                sinceMillis,
+                List.of(),
+                format);
     }
 
     public Member since(long millis) {
@@ -148,7 +205,18 @@ public record Member(
      * The suspicion that a death becomes for an observer who only heard of it; nobody stands behind it as an accuser.
      */
     public Member asSuspicion() {
-        return new Member(node, incarnation, Health.SUSPECT, addresses, instance, boot, noticedBy, reason, sinceMillis);
+        return new Member(
+                node,
+                incarnation,
+                Health.SUSPECT,
+                addresses,
+                instance,
+                boot,
+                noticedBy,
+                reason,
+                sinceMillis,
+                List.of(),
+                format);
     }
 
     /** Where its cluster layer is; empty for a record that came without. */

@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.ClusterPeer.Knowledge;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.proto.cluster.v1.MemberRecord;
 import java.util.List;
@@ -30,6 +31,7 @@ final class MemberCodec {
                 .setNoticedBy(member.noticedBy())
                 .setReason(member.reason())
                 .setClusterId(clusterId)
+                .setFormat(member.format())
                 .addAllAccusers(member.accusers().stream().map(NodeId::name).toList())
                 .build();
     }
@@ -53,7 +55,8 @@ final class MemberCodec {
                         .map(WireText::node)
                         .sorted()
                         .distinct()
-                        .toList());
+                        .toList(),
+                Math.max(Feature.UNKNOWN_FORMAT, record.getFormat()));
     }
 
     static List<Member> decode(List<MemberRecord> records) {

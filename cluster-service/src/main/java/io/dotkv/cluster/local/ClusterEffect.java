@@ -15,6 +15,9 @@ sealed interface ClusterEffect {
     /** Make the state durable. */
     record Save(DurableState state) implements ClusterEffect {}
 
+    /** Make the formats of the other members durable. */
+    record SaveFormats(SavedFormats formats) implements ClusterEffect {}
+
     /** Make the agreement durable. */
     record SaveAgreed(Accepted agreed) implements ClusterEffect {}
 
@@ -41,6 +44,9 @@ sealed interface ClusterEffect {
 
     /** Whether it makes something durable, so that what is listed after it waits for it. */
     default boolean isSave() {
-        return this instanceof Save || this instanceof SaveAgreed || this instanceof SaveAcceptor;
+        return this instanceof Save
+                || this instanceof SaveFormats
+                || this instanceof SaveAgreed
+                || this instanceof SaveAcceptor;
     }
 }

@@ -50,6 +50,11 @@ record DurableState(
         return new DurableState(instance, incarnation + 1, boot, formation, promises, members);
     }
 
+    /** With the formats of the members, which {@link #encode} leaves out. */
+    DurableState with(SavedFormats formats) {
+        return new DurableState(instance, incarnation, boot, formation, promises, formats.addTo(members));
+    }
+
     /** What the node says of itself when it starts. */
     Member own(ClusterSettings settings) {
         NodeId self = settings.self();

@@ -47,6 +47,8 @@ final class EffectExecutor {
         switch (effect) {
             case ClusterEffect.Save save ->
                 ports.store().save(Document.MEMBERS, save.state().encode());
+            case ClusterEffect.SaveFormats save ->
+                ports.store().save(Document.FORMATS, save.formats().encode());
             case ClusterEffect.SaveAgreed save ->
                 ports.store().save(Document.AGREED, Bytes.wrap(RegisterFormat.encode(save.agreed())));
             case ClusterEffect.SaveAcceptor save ->

@@ -24,6 +24,7 @@ final class SavedState {
     private final Bootstrap bootstrap;
     private final RegisterNode register;
     private DurableState own;
+    private SavedFormats formats;
     private Optional<Accepted> agreed;
     private AcceptorRecord acceptor;
     private boolean isOutdated;
@@ -44,6 +45,7 @@ final class SavedState {
         this.bootstrap = bootstrap;
         this.register = register;
         this.own = state(List.of());
+        this.formats = SavedFormats.of(others());
         this.agreed = agreed;
         this.acceptor = acceptor;
     }
@@ -67,9 +69,13 @@ final class SavedState {
             isOutdatedInOthers = false;
             nextNanos = now.nanos() + PAUSE_NANOS;
             own = newest;
-            saves.add(new ClusterEffect.Save(state(table.all().stream()
-                    .filter(member -> !member.equals(table.own()))
-                    .toList())));
+            List<Member> others = others();
+            SavedFormats known = SavedFormats.of(others);
+            if (!known.equals(formats)) {
+                formats = known;
+                saves.add(new ClusterEffect.SaveFormats(known));
+            }
+            saves.add(new ClusterEffect.Save(state(others)));
         }
         if (!register.chosen().equals(agreed)) {
             agreed = register.chosen();
@@ -86,5 +92,11 @@ final class SavedState {
         Member self = table.own();
         return new DurableState(
                 self.instance(), self.incarnation(), self.boot(), bootstrap.formation(), bootstrap.promises(), others);
+    }
+
+    private List<Member> others() {
+        return table.all().stream()
+                .filter(member -> !member.equals(table.own()))
+                .toList();
     }
 }

@@ -65,7 +65,19 @@ final class StateLoader {
         // The record first: an instance without one has forgotten what it promised.
         AcceptorRecord acceptor = acceptor(state.instance(), members.isPresent());
         ports.store().save(Document.MEMBERS, state.encode());
-        return new Start(state, agreed, acceptor, randomLong());
+        return new Start(state.with(formats()), agreed, acceptor, randomLong());
+    }
+
+    private SavedFormats formats() {
+        try {
+            Optional<Saved> saved = ports.store().load(Document.FORMATS);
+            return saved.isEmpty()
+                    ? SavedFormats.NONE
+                    : SavedFormats.decode(saved.get().content());
+        } catch (IOException | MalformedException e) {
+            // The first exchange with another member tells them again, and the document is then replaced.
+            return SavedFormats.NONE;
+        }
     }
 
     private DurableState empty() {

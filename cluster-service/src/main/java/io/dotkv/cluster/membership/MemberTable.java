@@ -48,6 +48,7 @@ public final class MemberTable {
         boolean isDurable() {
             return before.isEmpty()
                     || before.get().boot() != after.boot()
+                    || before.get().format() != after.format()
                     || !before.get().instance().equals(after.instance())
                     || !before.get().addresses().equals(after.addresses());
         }

@@ -25,11 +25,12 @@ public class MemberTest {
 
     private Member random() {
         return member(
-                "a",
-                random.nextInt(3),
-                List.of(Health.values()).get(random.nextInt(4)),
-                Integer.toString(random.nextInt(2)),
-                random.nextInt(3));
+                        "a",
+                        random.nextInt(3),
+                        List.of(Health.values()).get(random.nextInt(4)),
+                        Integer.toString(random.nextInt(2)),
+                        random.nextInt(3))
+                .withFormat(random.nextInt(3));
     }
 
     @Test
@@ -67,5 +68,16 @@ public class MemberTest {
         assertThatThrownBy(() -> member("a", Long.MAX_VALUE, Health.ALIVE, "0", 0))
                 .hasMessageContaining("incarnation");
         assertThatThrownBy(() -> member("a", 1, Health.ALIVE, "0", -1)).hasMessageContaining("boot number of a");
+    }
+
+    @Test
+    void aFormatOutlastsRecordsWithoutItButNotItsIncarnation() {
+        Member known = member("a", 1, Health.ALIVE, "0", 0).withFormat(5);
+        assertThat(known.merge(member("a", 1, Health.DEAD, "0", 0).withFormat(0))
+                        .format())
+                .isEqualTo(5);
+        assertThat(known.merge(member("a", 2, Health.ALIVE, "0", 0).withFormat(0))
+                        .format())
+                .isZero();
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Folders of the formats 1 and 2 have none, and their releases go by the format of the identity file.
  */
 final class FolderFormat {
-    /** A release raises it if it writes anything, on disk or to other nodes, that the release before cannot read. */
+    /** A release raises it if it writes anything to disk that the release before cannot read. */
     static final int CURRENT = 4;
 
     private static final List<Service> LAYERS = List.of(Service.STORAGE, Service.CLUSTER);

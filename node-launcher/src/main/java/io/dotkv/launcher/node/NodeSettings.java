@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.discovery.DiscoverySettings;
 import io.dotkv.discovery.Seed;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.net.HostPort;
 import io.dotkv.replication.api.Consistency;
@@ -119,7 +120,7 @@ record NodeSettings(
                     Long.toString(requests.defaultDeadline().toMillis()));
             shared.put("max-deadline-ms", Long.toString(requests.maxDeadline().toMillis()));
         }
-        return new ProcessInfo(version == null ? "" : version, FolderFormat.CURRENT, current.over(shared));
+        return new ProcessInfo(version == null ? "" : version, Feature.CURRENT_FORMAT, current.over(shared));
     }
 
     /** The settings of the storage layer. */

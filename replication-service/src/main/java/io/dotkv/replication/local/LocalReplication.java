@@ -68,6 +68,8 @@ import org.jspecify.annotations.Nullable;
  * own.
  */
 public final class LocalReplication implements Replication, AutoCloseable {
+    private static final long FORMAT_LOOK_NANOS = 250_000_000;
+
     private final RequestCounters counters = new RequestCounters();
     private final ReplicationPorts ports;
     private final RequestPorts requests;
@@ -80,6 +82,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final StrictKeys strict;
     private final Feeds feeds;
     private final Subscription watch;
+    private @Nullable ClusterView newestView;
     private volatile @Nullable Topology topology;
 
     /**
@@ -120,6 +123,18 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.feeds = new Feeds(requests, ports.watches(), strict);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
+        ports.scheduler().schedule(this::lookAtFormats, FORMAT_LOOK_NANOS);
+    }
+
+    /** A storage shows its format when its stream opens, which changes no view. */
+    private void lookAtFormats() {
+        if (requests.admission().isClosed()) {
+            return;
+        }
+        if (newestView != null && topologies.hasOtherFormat(newestView)) {
+            viewed(newestView);
+        }
+        ports.scheduler().schedule(this::lookAtFormats, FORMAT_LOOK_NANOS);
     }
 
     private void unconfirmed(ReplicaClient replica) {
@@ -127,6 +142,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     private void viewed(ClusterView view) {
+        newestView = view;
         Optional<Topology> newer = topologies.of(view);
         topology = newer.orElse(topology);
         admin.viewed(view, topology);

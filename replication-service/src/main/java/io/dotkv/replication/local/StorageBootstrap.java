@@ -55,6 +55,8 @@ public final class StorageBootstrap {
     private boolean requestingBoot;
     private long newPlacement;
     private long placement;
+    private int newFormat;
+    private int format;
     private Retirements newRetirements = Retirements.NONE;
     private Retirements known = Retirements.NONE;
     private @Nullable BootRequest process;
@@ -157,6 +159,7 @@ public final class StorageBootstrap {
         handedOver.retainAll(new LinkedHashSet<>(ack.released()));
         placement = newPlacement;
         known = newRetirements;
+        format = newFormat;
         retryNanos = FIRST_RETRY_NANOS;
         boolean hadProblem = !problem.isEmpty();
         problem = "";
@@ -236,6 +239,7 @@ public final class StorageBootstrap {
         }
         Retirements retirements = retirements(agreement, current.self());
         boolean isKnown = isToldOfHandOver
+                && current.format() == format
                 && agreement.layout().version() == placement
                 && retirements.at(known.version()).equals(known);
         if (isKnown && (hasActor || boot == null)) {
@@ -251,6 +255,7 @@ public final class StorageBootstrap {
         assigning = true;
         newPlacement = agreement.layout().version();
         newRetirements = retirements;
+        newFormat = current.format();
         isToldOfHandOver = true;
         return List.of(new Effect.Assign(assignment(current.self(), agreement)));
     }
@@ -311,7 +316,8 @@ public final class StorageBootstrap {
                         .map(partition -> held(partition, member.number(), layout, members))
                         .toList(),
                 List.copyOf(handedOver),
-                newRetirements);
+                newRetirements,
+                newFormat);
     }
 
     /** While the partition moves, the replicas from before are the donors: every write has to reach W of those. */

@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.RetirementChange;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -117,6 +118,10 @@ public final class RetirementWork {
     /** Opens a retirement if no fallback has a write of its actors, or can still get one. */
     private void fenceFallbacks(RetirementChange.Open open) {
         Topology current = Objects.requireNonNull(topology);
+        if (!current.keepers().isEmpty() && !current.supports(Feature.FENCED_HINTS)) {
+            end(false);
+            return;
+        }
         Agreement agreement = current.agreement();
         long roundNanos = askedNanos;
         GatheredAnswers.ask(

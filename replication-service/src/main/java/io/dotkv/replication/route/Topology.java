@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -24,8 +25,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formed cluster as requests use it: the layout and the clients of all storages. A new one is made when either
- * changes; requests keep the one they began with.
+ * The formed cluster as requests use it: the layout, the format and the clients of all storages. A new one is made when
+ * one of them changes; requests keep the one they began with.
  *
  * <p>Immutable but for what {@link ReplicaClient} counts; any thread.
  */
@@ -33,6 +34,7 @@ public final class Topology {
     private final Agreement agreement;
     private final Partitioning partitioning;
     private final TokenCodec tokens;
+    private final int format;
     private final List<ReplicaClient> all;
     private final Map<NodeId, ReplicaClient> byNode;
 
@@ -65,8 +67,10 @@ public final class Topology {
     /**
      * @param replicas the storages of all members, by node
      * @param tokens the codec of this cluster
+     * @param format the lowest format of the members
      */
-    Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens) {
+    Topology(Agreement agreement, Map<NodeId, ReplicaClient> replicas, TokenCodec tokens, int format) {
+        this.format = format;
         this.agreement = agreement;
         this.partitioning = new Partitioning(agreement.layout().partitions());
         this.tokens = tokens;
@@ -114,6 +118,15 @@ public final class Topology {
     /** Whether a partition has one replica. */
     public boolean isAlone(PartitionId partition) {
         return setOf(partition).replicas.length == 1;
+    }
+
+    /** Whether all members have a feature, also those that are down. The answer of one topology never changes. */
+    public boolean supports(Feature feature) {
+        return feature.isIn(format);
+    }
+
+    int format() {
+        return format;
     }
 
     public Agreement agreement() {

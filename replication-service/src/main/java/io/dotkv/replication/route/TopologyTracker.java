@@ -3,6 +3,7 @@ package io.dotkv.replication.route;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.StorageDirectory;
@@ -46,12 +47,40 @@ public final class TopologyTracker {
             replica.believe(replica.isOwn() || isUp(view.member(node)));
             replica.near(zoneOf(agreement, node).equals(ownZone));
         }
-        if (!isSame) {
+        if (!isSame || hasOtherFormat(view)) {
             replicas.keySet().retainAll(new LinkedHashSet<>(agreement.nodes()));
-            latest = new Topology(agreement, replicas, codecOf(agreement));
+            latest = new Topology(agreement, replicas, codecOf(agreement), lowestFormat(view));
             directory.keepOnly(latest.all().stream().map(ReplicaClient::storage).toList());
         }
         return Optional.ofNullable(latest);
+    }
+
+    /** Whether the topology of the newest view is outdated, because a storage has shown another format. */
+    public boolean hasOtherFormat(ClusterView view) {
+        return latest != null && latest.format() != lowestFormat(view);
+    }
+
+    /**
+     * A member whose record has not arrived yet cannot be called, and does not count. So a node that joins does not
+     * switch features off for a moment.
+     */
+    private int lowestFormat(ClusterView view) {
+        int lowest = Feature.CURRENT_FORMAT;
+        for (Member member : view.members()) {
+            ReplicaClient replica = replicas.get(member.node());
+            if (replica != null) {
+                lowest = Math.min(lowest, formatOf(member, replica.storage()));
+            }
+        }
+        return lowest;
+    }
+
+    /** Only the storage shows the format of a node that announces none. It can also be older than the cluster layer. */
+    private static int formatOf(Member member, Storage storage) {
+        int shown = storage.format();
+        return shown == Feature.UNKNOWN_FORMAT
+                ? member.format()
+                : Math.min(shown, Math.max(member.format(), Feature.UNANNOUNCED_FORMAT));
     }
 
     private static String zoneOf(Agreement agreement, NodeId node) {

@@ -1,11 +1,13 @@
 package io.dotkv.replication.strict;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.replication.strict.paxos.ProposerRoute;
 import io.dotkv.replication.strict.paxos.StrictCall;
@@ -29,13 +31,10 @@ public final class StrictKeys {
     private final RandomSource random;
     private final Map<PartitionId, ProposerRoute> routes = new ConcurrentHashMap<>();
     private final ReceiptArchiver archiver = new ReceiptArchiver(this);
-    private final UpgradeCheck upgrades;
 
     public StrictKeys(RequestPorts port, RandomSource random) {
         this.port = port;
         this.random = random;
-        this.upgrades = new UpgradeCheck(port);
-        upgrades.start();
     }
 
     /** The present state of the group in a row. */
@@ -65,7 +64,7 @@ public final class StrictKeys {
         long nowNanos = port.clock().monotonicNanos();
         long leftNanos =
                 Math.min(deadlineNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(TransactionId.KEEP_MILLIS) / 3);
-        TransactionId storable = id.user() == 0 || areAllUpgraded() ? id : id.ofUser("");
+        TransactionId storable = id.user() == 0 || supports(Feature.USERS_IN_RECEIPTS) ? id : id.ofUser("");
         CompletionStage<Result<Chosen>> result =
                 call(new StrictCall(row, transaction, storable, false, nowNanos + leftNanos));
         if (!transaction.isRead()) {
@@ -79,9 +78,9 @@ public final class StrictKeys {
         return call(new StrictCall(row, Transaction.of(move), TransactionId.NONE, false, deadlineNanos));
     }
 
-    /** Whether all members are known to read groups with pages and users. */
-    boolean areAllUpgraded() {
-        return upgrades.areAllUpgraded();
+    boolean supports(Feature feature) {
+        Topology topology = port.topology().get();
+        return topology != null && topology.supports(feature);
     }
 
     private CompletionStage<Result<Chosen>> call(StrictCall call) {

@@ -16,6 +16,7 @@ import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
@@ -71,7 +72,8 @@ class StorageBootstrapTest {
                                 .toList(),
                         List.of(),
                         Retirements.NONE.at(
-                                view.agreement().orElseThrow().state().version()))));
+                                view.agreement().orElseThrow().state().version()),
+                        Feature.CURRENT_FORMAT)));
     }
 
     private static List<Integer> others(PartitionId partition) {

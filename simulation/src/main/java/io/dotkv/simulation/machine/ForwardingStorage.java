@@ -52,4 +52,9 @@ public abstract class ForwardingStorage implements Storage {
     public void close() {
         real.close();
     }
+
+    @Override
+    public int format() {
+        return real.format();
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -18,8 +19,6 @@ import io.dotkv.simulation.SimulatedCluster.Setup;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Cursor;
@@ -35,7 +34,6 @@ import io.dotkv.storage.api.strict.TransactionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -113,13 +111,12 @@ class RequestIdsOfStrictKeysTest {
     }
 
     private Storage perhapsOld(Storage storage) {
-        return new TamperedStorage(storage).on(Requests.Paxos.class, request -> {
-            PaxosCall call = request.call();
-            return hasOldMember && call.step() instanceof PaxosCall.Probe
-                    ? CompletableFuture.completedFuture(
-                            Outcome.refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, "no step")))
-                    : storage.call(new Requests.Paxos(call));
-        });
+        return new TamperedStorage(storage) {
+            @Override
+            public int format() {
+                return hasOldMember ? Feature.OLDEST_FORMAT : Feature.CURRENT_FORMAT;
+            }
+        };
     }
 
     private void replaceN3(boolean isOld) {

@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Retirements;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param held the partitions of which this storage has a replica
  * @param handedOver released partitions of which the replicas that are left have everything: their data is deleted
  * @param retirements what was agreed on about retired actors
+ * @param format the lowest format of the members; unknown if one of them has announced none
  */
 public record Assignment(
         String clusterId,
@@ -29,10 +31,37 @@ public record Assignment(
         int partitions,
         List<HeldPartition> held,
         List<ReleasedPartition> handedOver,
-        Retirements retirements) {
+        Retirements retirements,
+        int format) {
     public Assignment {
         held = List.copyOf(held);
         handedOver = List.copyOf(handedOver);
+    }
+
+    /** In a cluster whose format is not known. */
+    public Assignment(
+            String clusterId,
+            NodeId node,
+            int nodeNumber,
+            int boot,
+            long formerLife,
+            long placement,
+            int partitions,
+            List<HeldPartition> held,
+            List<ReleasedPartition> handedOver,
+            Retirements retirements) {
+        this(
+                clusterId,
+                node,
+                nodeNumber,
+                boot,
+                formerLife,
+                placement,
+                partitions,
+                held,
+                handedOver,
+                retirements,
+                Feature.UNKNOWN_FORMAT);
     }
 
     /** Whether any other node has a copy of a partition. */

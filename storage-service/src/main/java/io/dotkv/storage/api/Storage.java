@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.Feature;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -54,6 +55,11 @@ public interface Storage extends AutoCloseable {
     /** Whether a message to it is about to be sent, which a further call would share. */
     default boolean isBatching() {
         return false;
+    }
+
+    /** The format that a storage in another process had when it was last reached. Unknown before, and for any other. */
+    default int format() {
+        return Feature.UNKNOWN_FORMAT;
     }
 
     /** Stops; calls in flight are answered first. */

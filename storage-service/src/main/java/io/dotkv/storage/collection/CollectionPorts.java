@@ -1,6 +1,7 @@
 package io.dotkv.storage.collection;
 
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.feed.HistoryWriter;
@@ -22,8 +23,8 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** Whether a node is one of them, votes, and has not been silent for a while. */
         boolean isAtWork(int node);
 
-        /** Whether all are known to understand renewals and element rows. */
-        boolean areUpgraded();
+        /** Whether all are known to have a feature. */
+        boolean support(Feature feature);
     }
 
     /** @throws NotServedException if the row is damaged */

@@ -3,6 +3,7 @@ package io.dotkv.storage.collection;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Edit;
@@ -108,7 +109,7 @@ final class EditPlanner {
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
         boolean spills = wasLarge || !fitsInline(leaves, inline);
         if (spills && !wasLarge) {
-            requireUpgraded();
+            require(Feature.LARGE_COLLECTIONS);
         }
         if (spills) {
             write.expire(kind, expiresMillis);
@@ -168,13 +169,13 @@ final class EditPlanner {
                     && !(isStringReplaced && ElementLeaves.kindOf(leaf) == Kind.STRING);
         }
         if (isAnyRenewed) {
-            requireUpgraded();
+            require(Feature.RENEWALS);
             write.inline().renew(expiresMillis);
         }
     }
 
-    private void requireUpgraded() {
-        if (!peers.areUpgraded()) {
+    private void require(Feature feature) {
+        if (!peers.support(feature)) {
             throw new NotServedException(
                     Refusal.Reason.OVERLOADED,
                     Refusal.Cause.PEER_NOT_UPGRADED,

@@ -3,6 +3,7 @@ package io.dotkv.storage.collection;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
@@ -36,7 +37,7 @@ public final class LargeUpdates {
 
     /** Whether elements of an update can go to rows of their own when the row of the key is full. */
     public boolean maySpill(Key key, Update update) {
-        return ports.peers().areUpgraded()
+        return ports.peers().support(Feature.LARGE_COLLECTIONS)
                 && ElementRows.mayOwn(key)
                 && update.steps().stream().anyMatch(step -> step.element() != null);
     }

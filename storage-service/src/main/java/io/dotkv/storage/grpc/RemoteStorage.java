@@ -178,6 +178,11 @@ public final class RemoteStorage implements Storage {
     }
 
     @Override
+    public int format() {
+        return link.format();
+    }
+
+    @Override
     public boolean isBatching() {
         return link.isBatching();
     }

@@ -127,6 +127,7 @@ final class AssignedReplicas {
             }
             replica.bootedIn(bootEpoch);
             replica.shareMemory(state.held().size());
+            replica.maintenance().peers().announced(assignment.format());
             replica.maintenance().peers().others(partition.peers());
             replica.maintenance().agreed(assignment.retirements(), state.actor());
             replica.catchUp().needs(opener.donors(partition));

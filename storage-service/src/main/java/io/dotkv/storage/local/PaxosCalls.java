@@ -41,7 +41,6 @@ final class PaxosCalls {
     private final Quarantine quarantine;
     private final ReleasedReplicas released;
     private final Semaphore waiting = new Semaphore(MOST_WAITING);
-    private volatile boolean isOwnLayerUpgraded;
 
     PaxosCalls(
             Function<Requests.Read, CompletionStage<Outcome<Row>>> reads,
@@ -64,8 +63,8 @@ final class PaxosCalls {
     }
 
     CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
-        if (call.step() instanceof PaxosCall.Probe probe) {
-            return probe(probe);
+        if (call.step() instanceof PaxosCall.Probe) {
+            return probe();
         }
         Actor own = state.actor();
         // The boot gives the floor for the promises of earlier processes.
@@ -95,7 +94,7 @@ final class PaxosCalls {
             case PaxosCall.Prepare _ -> prepare(found, call);
             case PaxosCall.Await step -> await(found, call, step);
             case PaxosCall.Accept step -> accept(found, own, call, step);
-            case PaxosCall.Probe step -> probe(step);
+            case PaxosCall.Probe _ -> probe();
             case PaxosCall.Propose step -> propose(found, own, call, step);
             case PaxosCall.Remove step ->
                 submit(found, own, call, () -> Outcome.done(proposer.remove(own, clock, call, step)));
@@ -109,14 +108,8 @@ final class PaxosCalls {
         };
     }
 
-    private CompletionStage<Outcome<PaxosReply>> probe(PaxosCall.Probe step) {
-        if (step.isOfOwnLayer()) {
-            isOwnLayerUpgraded = true;
-        }
-        return CompletableFuture.completedFuture(Outcome.done(
-                isOwnLayerUpgraded
-                        ? new PaxosReply.Accepted(PartitionBallot.NONE)
-                        : new PaxosReply.Rejected(PartitionBallot.NONE)));
+    private static CompletionStage<Outcome<PaxosReply>> probe() {
+        return CompletableFuture.completedFuture(Outcome.done(new PaxosReply.Accepted(PartitionBallot.NONE)));
     }
 
     private CompletionStage<Outcome<PaxosReply>> prepare(StorageState.Found found, PaxosCall call) {

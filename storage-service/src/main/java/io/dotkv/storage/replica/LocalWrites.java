@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -127,7 +128,7 @@ public final class LocalWrites {
             Actor own, HybridTime time, long wallMillis, Key key, Update update, @Nullable WriteId name)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
-        Update understood = peers.areUpgraded() ? update : update.renewingByCopy();
+        Update understood = peers.support(Feature.RENEWALS) ? update : update.renewingByCopy();
         Draft draft = understood.draft(key, before.fill(rows.clock()), history.next(own, key), time, wallMillis);
         // Concurrent writes can have made a row of a backup larger than the limits.
         if (!update.isRestore()) {

@@ -1,10 +1,11 @@
 package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.collection.CollectionPorts;
-import io.dotkv.storage.replica.store.RenewingPeers;
+import io.dotkv.storage.replica.store.PeerFormats;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +46,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
 
     private final Deque<Sample> newestFirst = new ArrayDeque<>();
     private final Map<Integer, Peer> peers = new TreeMap<>();
-    private final RenewingPeers renewing;
+    private final PeerFormats formats;
     private Set<Integer> others = Set.of();
     private boolean knowsOthers;
     private long beganNanos;
@@ -78,8 +79,8 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
     }
 
-    PeerProgress(RenewingPeers renewing) {
-        this.renewing = renewing;
+    PeerProgress(PeerFormats formats) {
+        this.formats = formats;
     }
 
     /** These other nodes hold the partition. Nobody else is listened to. */
@@ -129,7 +130,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
             peer.awaited = null;
             peer.pending = null;
         }
-        renewing.reported(node, theirs.joinsRenewals(), others);
+        formats.reported(node, theirs.joinsRenewals(), others);
         peer.reported = theirs;
         peer.reportedNanos = nowNanos;
         compare(peer, theirs.clock(), nowNanos);
@@ -144,13 +145,13 @@ public final class PeerProgress implements CollectionPorts.Peers {
     }
 
     @Override
-    public boolean areUpgraded() {
-        return allJoinRenewals();
+    public synchronized boolean support(Feature feature) {
+        return knowsOthers && feature.isIn(formats.lowestOf(others));
     }
 
-    /** Whether all other replicas are known to join renewals. */
-    synchronized boolean allJoinRenewals() {
-        return knowsOthers && renewing.include(others);
+    /** This is the lowest format that the members of the cluster have announced. */
+    public void announced(int format) {
+        formats.announced(format);
     }
 
     /**

@@ -25,8 +25,8 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.DueGroups;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.PartitionStore;
+import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.replica.store.PlacementRecord;
-import io.dotkv.storage.replica.store.RenewingPeers;
 import io.dotkv.storage.replica.store.RetiredActors;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.SiblingCount;
@@ -65,7 +65,7 @@ public final class Replica {
     private final ReplicaSettings settings;
     private final Life life;
     private final ExpirySweep expiry;
-    private final RenewingPeers renewing;
+    private final PeerFormats formats;
     private final GroupProposer proposer;
     private final ElementIndexes indexes;
     private final CommandRunner commands;
@@ -103,8 +103,8 @@ public final class Replica {
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
         HistoryWriter history = new HistoryWriter(partition, rows, settings.history());
-        this.renewing = new RenewingPeers(engine, store.keys());
-        PeerProgress peers = new PeerProgress(renewing);
+        this.formats = new PeerFormats(engine, store.keys());
+        PeerProgress peers = new PeerProgress(formats);
         this.indexes = new ElementIndexes(rows, engine, store.keys());
         rows.staging().listen(indexes);
         CollectionPorts collections = new CollectionPorts(rows, indexes, history, peers);
@@ -357,7 +357,7 @@ public final class Replica {
                 && !rows.answers().isChanged()
                 && !catchUp.isVoteChanging()
                 && !life.placement().isChanging()
-                && !renewing.isChanged()
+                && !formats.isChanged()
                 && !indexes.isChanged()
                 && !retired.isChanged()) {
             return false;
@@ -370,7 +370,7 @@ public final class Replica {
         rows.answers().addTo(batch);
         rows.writeIds().addTo(batch, store.keys());
         retired.addTo(batch, store.keys());
-        renewing.addTo(batch, store.keys());
+        formats.addTo(batch, store.keys());
         log.addTo(batch, store.keys(), staging.eventCount());
         catchUp.addTo(batch, store.keys());
         mustSync |= catchUp.isVoteChanging();

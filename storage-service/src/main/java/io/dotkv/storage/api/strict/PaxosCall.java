@@ -62,8 +62,7 @@ public record PaxosCall(long placement, Key key, PartitionBallot ballot, Step st
     public record Remove(long version, DotSet drained) implements Step {}
 
     /**
-     * Asks whether the member can read proposals of the second format. It is accepted when the member's own replication
-     * layer has asked too, because that can be another process. The key does not matter.
+     * A node of format 4 asks whether the member can read groups with pages and users. It is always accepted.
      */
     public record Probe(boolean isOfOwnLayer) implements Step {}
 

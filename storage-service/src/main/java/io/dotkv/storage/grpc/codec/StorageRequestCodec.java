@@ -178,6 +178,7 @@ public final class StorageRequestCodec {
                 .setNode(assignment.node().name())
                 .setNodeNumber(assignment.nodeNumber())
                 .setBoot(assignment.boot())
+                .setFormat(assignment.format())
                 .setFormerLife(assignment.formerLife())
                 .setPlacement(assignment.placement())
                 .setPartitions(assignment.partitions())
@@ -219,7 +220,8 @@ public final class StorageRequestCodec {
                     count,
                     held,
                     decode(request.getHandedOverList()),
-                    RetirementCodec.decode(request.getAgreementVersion(), request.getRetirementsList()));
+                    RetirementCodec.decode(request.getAgreementVersion(), request.getRetirementsList()),
+                    notNegative("format", request.getFormat()));
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }

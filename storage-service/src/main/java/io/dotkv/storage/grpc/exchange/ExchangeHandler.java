@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
@@ -28,8 +29,10 @@ import org.jspecify.annotations.Nullable;
  * client that does not take its answers is not listened to either.
  */
 public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
-    private static final ExchangeResponse GREETING =
-            ExchangeResponse.newBuilder().setTakesPacked(true).build();
+    private static final ExchangeResponse GREETING = ExchangeResponse.newBuilder()
+            .setTakesPacked(true)
+            .setFormat(Feature.CURRENT_FORMAT)
+            .build();
 
     private final CallDispatcher dispatcher;
     private final ExchangePorts ports;

@@ -48,6 +48,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
     private volatile @Nullable ExchangeSession session;
 
     private volatile boolean closed;
+    private volatile int format;
     private volatile long idleProbeNanos;
 
     public ExchangeLink(String peer, Channel channel, ExchangePorts ports, ExchangeSettings settings) {
@@ -80,6 +81,10 @@ public final class ExchangeLink implements ExchangeSession.Owner {
     public boolean isAnswering() {
         ExchangeSession current = session;
         return current != null && current.isAnswering() && !closed;
+    }
+
+    public int format() {
+        return format;
     }
 
     public boolean isBatching() {
@@ -196,6 +201,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
 
     @Override
     public void established(ExchangeSession established) {
+        format = established.format();
         ports.scheduler().execute(() -> {
             if (opening != established) {
                 return;

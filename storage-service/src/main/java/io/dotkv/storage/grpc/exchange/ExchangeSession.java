@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
@@ -55,6 +56,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     private final AtomicBoolean broken = new AtomicBoolean();
     private volatile boolean established;
     private volatile boolean packs;
+    private volatile int format;
     private volatile boolean someEndedUnsent;
     private volatile @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
     /** Set when the call has been started: one may not cancel it before. */
@@ -89,6 +91,11 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     /** What its silence says of it. */
     public SilenceDetector.Verdict verdict() {
         return silence.verdict();
+    }
+
+    /** The format that the first message of the peer has shown. */
+    int format() {
+        return format;
     }
 
     /** Whether the peer echoes probes and was heard lately. */
@@ -288,6 +295,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         }
         if (!established) {
             packs = response.getTakesPacked();
+            format = Math.max(response.getFormat(), packs ? Feature.UNANNOUNCED_FORMAT : Feature.OLDEST_FORMAT);
             established = true;
             silence.askForProbe();
             drain.wake();

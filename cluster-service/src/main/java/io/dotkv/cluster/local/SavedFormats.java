@@ -1,0 +1,65 @@
+package io.dotkv.cluster.local;
+
+import io.dotkv.cluster.api.ClusterPeer;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.register.format.RegisterFields;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.MalformedException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The formats of the other members on disk, so that a node knows them at its start, also of members that are down. They
+ * have a document of their own, because a node of format 4 must be able to read that of the members.
+ */
+record SavedFormats(List<SavedFormats.Announced> entries) {
+    static final SavedFormats NONE = new SavedFormats(List.of());
+
+    private static final int MAX_NAME_BYTES = 4_096;
+
+    record Announced(String node, long incarnation, int format) {}
+
+    static SavedFormats of(List<Member> members) {
+        return new SavedFormats(members.stream()
+                .filter(member -> member.format() != Feature.UNKNOWN_FORMAT)
+                .map(member -> new Announced(member.node().name(), member.incarnation(), member.format()))
+                .toList());
+    }
+
+    /** The members with their formats. A later incarnation was saved by a release without formats, and may have any. */
+    List<Member> addTo(List<Member> members) {
+        Map<String, Announced> byNode = new TreeMap<>();
+        entries.forEach(entry -> byNode.put(entry.node, entry));
+        return members.stream()
+                .map(member -> {
+                    Announced entry = byNode.get(member.node().name());
+                    return member.withFormat(
+                            entry != null && entry.incarnation >= member.incarnation()
+                                    ? entry.format
+                                    : Feature.UNKNOWN_FORMAT);
+                })
+                .toList();
+    }
+
+    Bytes encode() {
+        ByteWriter writer = new ByteWriter(256);
+        RegisterFields.writeList(writer, entries, (out, entry) -> {
+            RegisterFields.writeText(out, entry.node);
+            out.writeVarint(entry.incarnation);
+            out.writeVarint(entry.format);
+        });
+        return Bytes.wrap(writer.toByteArray());
+    }
+
+    static SavedFormats decode(Bytes bytes) throws MalformedException {
+        return new SavedFormats(RegisterFields.readList(
+                new ByteReader(bytes.array()),
+                ClusterPeer.Knowledge.MAX_MEMBERS,
+                in -> new Announced(
+                        RegisterFields.readText(in, MAX_NAME_BYTES), in.readVarint(), in.readSize(Integer.MAX_VALUE))));
+    }
+}

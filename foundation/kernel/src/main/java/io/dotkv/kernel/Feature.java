@@ -1,0 +1,45 @@
+package io.dotkv.kernel;
+
+/**
+ * What a node may use only if its peers understand it, each with the first format that has it. A format is one number
+ * for everything that the nodes of a release send to each other.
+ *
+ * <p>The replication layer asks {@code Topology.supports}, and a replica asks {@code Peers.support}. A field that older
+ * nodes can ignore without harm needs no feature.
+ */
+public enum Feature {
+    /** A leaf gets a later expiry under its dot. An older replica would keep the first expiry, and remove the value. */
+    RENEWALS(4),
+    /** The elements of a collection have rows of their own. */
+    LARGE_COLLECTIONS(4),
+    /** A strict group moves its receipts to pages. */
+    RECEIPT_PAGES(4),
+    /** The request id of a strict write belongs to its user. */
+    USERS_IN_RECEIPTS(4),
+    /** A fallback can promise to keep no writes of actors that are about to be retired. */
+    FENCED_HINTS(5),
+    /** The preferred replica for commands depends on the partition, and replicas take the calls that go with that. */
+    SHARED_COMMANDS(5);
+
+    /** The format of this release. */
+    public static final int CURRENT_FORMAT = 5;
+
+    /** The newest format whose nodes do not announce it. Flags in their pulls and streams tell it from format 2. */
+    public static final int UNANNOUNCED_FORMAT = 4;
+
+    /** The oldest format whose nodes can be in a cluster with this release. */
+    public static final int OLDEST_FORMAT = 2;
+
+    /** Stands for the format of a node that has told none. It has no feature. */
+    public static final int UNKNOWN_FORMAT = 0;
+
+    private final int firstFormat;
+
+    Feature(int firstFormat) {
+        this.firstFormat = firstFormat;
+    }
+
+    public boolean isIn(int format) {
+        return format >= firstFormat;
+    }
+}
