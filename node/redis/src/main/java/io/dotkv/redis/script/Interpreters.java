@@ -3,6 +3,8 @@ package io.dotkv.redis.script;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Scheduler;
+import java.lang.ref.Cleaner;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Interpreters {
 
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    private final SandboxPool pool;
     private final ScriptLimits limits;
     private final LongSupplier nanos;
     private final ByteBudget memory;
@@ -23,15 +28,31 @@ final class Interpreters {
         this.limits = limits;
         this.nanos = nanos;
         this.memory = new ByteBudget(limits.memoryBytes());
+        SandboxPool sandboxes = new SandboxPool(limits.poolBytes());
+        this.pool = sandboxes;
+        // A node that runs inside another program can end long before its process.
+        CLEANER.register(this, () -> sandboxes.shrinkTo(0));
     }
 
     /**
      * A {@link CommandException}, thrown or as the end of the stage, says that nothing of the script has run.
      *
      * @param invocation null if the script is only compiled, which replies OK
-     * @param timer ends a run that does not end by itself; this is called on it
+     * @param loop of the client; this is called on it
      */
-    CompletionStage<Reply> run(LuaScript script, @Nullable Invocation invocation, Scheduler timer) {
-        return new ScriptRun(script, invocation, new ScriptBudget(limits, memory, nanos), threads).start(timer);
+    CompletionStage<Reply> run(String user, LuaScript script, @Nullable Invocation invocation, Scheduler loop) {
+        ScriptSteps steps = new ScriptSteps(user, script, invocation, new ScriptBudget(limits, memory, nanos), pool);
+        if (invocation != null && steps.isCompiled()) {
+            new InlineRun(steps, invocation, threads, loop).start();
+        } else {
+            new ScriptRun(
+                            steps,
+                            call -> Objects.requireNonNull(invocation)
+                                    .commands()
+                                    .apply(call),
+                            threads)
+                    .start(loop);
+        }
+        return steps.result();
     }
 }

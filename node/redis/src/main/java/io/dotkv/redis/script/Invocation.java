@@ -11,7 +11,12 @@ import java.util.function.Function;
  * What a script runs with.
  *
  * @param seed of {@code math.random}
- * @param commands runs a call; its stage may complete on any thread
+ * @param commands runs a call from any thread; its stage may complete on any thread
+ * @param commandsOnLoop runs a call on the client's event loop, where its stage completes too
  */
 record Invocation(
-        List<Bytes> keys, List<Bytes> arguments, int seed, Function<Request, CompletionStage<Reply>> commands) {}
+        List<Bytes> keys,
+        List<Bytes> arguments,
+        int seed,
+        Function<Request, CompletionStage<Reply>> commands,
+        Function<Request, CompletionStage<Reply>> commandsOnLoop) {}

@@ -18,10 +18,10 @@ import java.util.List;
  */
 enum LuaFunction {
     NEW_STATE("luaL_newstate", "p"),
+    NEW_STATE_WITH_ALLOCATOR("lua_newstate", "ppp"),
     CLOSE("lua_close", "vp"),
     NEW_THREAD("lua_newthread", "pp"),
     GET_ALLOCATOR("lua_getallocf", "ppp"),
-    SET_ALLOCATOR("lua_setallocf", "vppp"),
     GET_HOOK("lua_gethook", "pp"),
     SET_HOOK("lua_sethook", "ippii"),
     LOAD("luaL_loadbuffer", "ipppp"),

@@ -15,10 +15,12 @@ import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A state of LuaJIT for one run of one script, within a {@link ScriptBudget}. The libraries for files, processes,
- * modules and foreign functions are never opened, nor that of the compiler, without which LuaJIT is an interpreter.
+ * A state of LuaJIT for one script, in a {@link LuaHeap} of its own. Each run has a {@link ScriptBudget}. The libraries
+ * for files, processes, modules and foreign functions are never opened, nor that of the compiler, without which LuaJIT
+ * is an interpreter.
  *
  * <p>It is used by one thread at a time, between {@link #enter} and {@link #leave}.
  */
@@ -33,29 +35,40 @@ final class Sandbox {
 
     private static final int INSTRUCTIONS_PER_CHECK = 100;
     private static final long ALWAYS_GRANTED_BYTES = 1 << 20;
+
+    /** An instruction that allocates more may be slow, so the time is checked at once. */
+    private static final long UNTIMED_BYTES = 256;
+
     private static final int COUNT_HOOK = 1 << 3;
     private static final int YIELDED = 1;
 
-    private static final ThreadLocal<Sandbox> ENTERED = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Sandbox> ENTERED = new ThreadLocal<>();
     private static final ConcurrentHashMap<String, Bytes> SOURCES = new ConcurrentHashMap<>();
     private static final long[] LIBRARIES = Stream.of("base", "string", "table", "math", "bit", "debug")
             .mapToLong(name -> LuaLibrary.symbol("luaopen_" + name).address())
             .toArray();
-    private static final long OWN_ALLOCATOR = ownAllocator();
-    private static final MethodHandle ALLOCATE = LuaFunction.bind(MemorySegment.ofAddress(OWN_ALLOCATOR), "ppppp");
     private static final long LIMITED_ALLOCATOR = upcall("allocate", "ppppp");
     private static final long CHECKING_HOOK = upcall("hook", "vpp");
 
-    private final ScriptBudget budget;
-    private final long state = newState();
-    private final LuaStack stack = new LuaStack(LuaFunction.NEW_THREAD.call(state));
-    private final long heap;
+    private final LuaHeap heap = new LuaHeap();
+    private final long state;
+    private final LuaStack stack;
     private final long endingHook;
+
+    /** Null while the state is built or freed. */
+    private @Nullable ScriptBudget budget;
+
     private boolean isRunning;
 
     /** Its stack has the function that {@code sandbox.lua} returns. */
-    Sandbox(ScriptBudget budget) {
-        this.budget = budget;
+    Sandbox() {
+        ENTERED.set(this);
+        state = LuaFunction.NEW_STATE_WITH_ALLOCATOR.call(LIMITED_ALLOCATOR, 0);
+        if (state == 0) {
+            heap.close();
+            throw LuaHeap.noMemory();
+        }
+        stack = new LuaStack(LuaFunction.NEW_THREAD.call(state));
         for (long library : LIBRARIES) {
             LuaFunction.PUSH_FUNCTION.call(state, library, 0);
             require(LuaFunction.PROTECTED_CALL.call(state, 0, 0, 0));
@@ -66,13 +79,10 @@ final class Sandbox {
             long name = arena.allocateFrom("=sandbox").address();
             require(LuaFunction.LOAD.call(stack.address(), source.address(), source.byteSize(), name));
             require(LuaFunction.PROTECTED_CALL.call(stack.address(), 0, 1, 0));
-            MemorySegment found = arena.allocate(ValueLayout.JAVA_LONG);
-            LuaFunction.GET_ALLOCATOR.call(state, found.address());
-            this.heap = found.get(ValueLayout.JAVA_LONG, 0);
         }
         this.endingHook = LuaFunction.GET_HOOK.call(state);
         LuaFunction.SET_HOOK.call(state, CHECKING_HOOK, COUNT_HOOK, INSTRUCTIONS_PER_CHECK);
-        LuaFunction.SET_ALLOCATOR.call(state, LIMITED_ALLOCATOR, heap);
+        leave();
     }
 
     /** Of a Lua file among the resources of this package. */
@@ -90,14 +100,18 @@ final class Sandbox {
         return stack;
     }
 
-    void enter() {
+    LuaHeap heap() {
+        return heap;
+    }
+
+    void enter(ScriptBudget ofRun) {
+        budget = ofRun;
         ENTERED.set(this);
-        budget.resumed();
     }
 
     void leave() {
-        budget.paused();
-        ENTERED.remove();
+        budget = null;
+        ENTERED.set(null);
     }
 
     /**
@@ -107,22 +121,36 @@ final class Sandbox {
      * @throws CommandException if the budget is exceeded
      */
     void resume(int arguments) {
-        budget.check();
+        ScriptBudget limits = Objects.requireNonNull(budget);
+        limits.check();
         isRunning = true;
         long status = LuaFunction.RESUME.call(stack.address(), arguments);
         isRunning = false;
-        budget.check();
+        limits.check();
         if (status > YIELDED) {
             throw new CommandException("ERR " + stack.line(LuaStack.TOP));
         }
         stack.reserve();
     }
 
-    /** Frees the state. */
+    /** Makes the state what it was at the snapshot of its heap, however the run has ended. */
+    void restore() {
+        freeSpilled();
+        heap.restore();
+    }
+
     void close() {
-        // LuaJIT unmaps its heap only if it finds its own allocator.
-        LuaFunction.SET_ALLOCATOR.call(state, OWN_ALLOCATOR, heap);
-        LuaFunction.CLOSE.call(state);
+        freeSpilled();
+        heap.close();
+    }
+
+    /** Only the state knows its blocks outside the region, and it frees them when it is closed. */
+    private void freeSpilled() {
+        if (heap.hasSpilled()) {
+            ENTERED.set(this);
+            LuaFunction.CLOSE.call(state);
+            leave();
+        }
     }
 
     private void end() {
@@ -130,23 +158,31 @@ final class Sandbox {
     }
 
     /** The allocator of every state. */
-    static long allocate(long heap, long block, long oldBytes, long newBytes) {
-        Sandbox sandbox = ENTERED.get();
-        long more = newBytes - oldBytes;
-        boolean isAllowed = sandbox.budget.use(more) && (more <= 0 || sandbox.budget.isLeft());
-        if (!isAllowed && sandbox.isRunning) {
-            sandbox.end();
-            if (more > ALWAYS_GRANTED_BYTES) {
-                return 0;
-            }
+    static long allocate(long unused, long block, long oldBytes, long newBytes) {
+        Sandbox sandbox = Objects.requireNonNull(ENTERED.get());
+        return sandbox.grants(oldBytes, newBytes) ? sandbox.heap.reallocate(block, oldBytes, newBytes) : 0;
+    }
+
+    private boolean grants(long oldBytes, long newBytes) {
+        if (budget == null) {
+            return true;
         }
-        return LuaFunction.invoke(ALLOCATE, heap, block, oldBytes, newBytes);
+        if (newBytes > 0 && !heap.fits(newBytes)) {
+            budget.requireThread();
+        }
+        long more = newBytes - oldBytes;
+        boolean isAllowed = budget.use(more) && (more <= UNTIMED_BYTES || budget.isLeft());
+        if (isAllowed || !isRunning) {
+            return true;
+        }
+        end();
+        return more <= ALWAYS_GRANTED_BYTES;
     }
 
     /** The hook of a state that is within its budget. */
     static void hook(long state, long frame) {
-        Sandbox sandbox = ENTERED.get();
-        if (!sandbox.budget.isLeft()) {
+        Sandbox sandbox = Objects.requireNonNull(ENTERED.get());
+        if (sandbox.budget != null && !sandbox.budget.isLeft()) {
             sandbox.end();
         }
     }
@@ -154,24 +190,9 @@ final class Sandbox {
     private void require(long status) {
         if (status != 0) {
             String why = stack.line(LuaStack.TOP);
-            LuaFunction.CLOSE.call(state);
+            close();
             throw new IllegalStateException("cannot prepare a state of Lua: " + why);
         }
-    }
-
-    private static long newState() {
-        long state = LuaFunction.NEW_STATE.call(0);
-        if (state == 0) {
-            throw new CommandException("OOM this node has no memory for a script");
-        }
-        return state;
-    }
-
-    private static long ownAllocator() {
-        long state = newState();
-        long allocator = LuaFunction.GET_ALLOCATOR.call(state, 0);
-        LuaFunction.CLOSE.call(state);
-        return allocator;
     }
 
     @SuppressWarnings("restricted")

@@ -15,33 +15,31 @@ final class ScriptCache {
     static final int EVALUATED_BYTES = 2 << 20;
     private static final int ENTRY_BYTES = 256;
 
-    private record Owned(String user, String sha) {}
+    private final Cache<ScriptName, LuaScript> loaded = cacheOf(LOADED_BYTES);
+    private final Cache<ScriptName, LuaScript> evaluated = cacheOf(EVALUATED_BYTES);
 
-    private final Cache<Owned, LuaScript> loaded = cacheOf(LOADED_BYTES);
-    private final Cache<Owned, LuaScript> evaluated = cacheOf(EVALUATED_BYTES);
-
-    private static Cache<Owned, LuaScript> cacheOf(int bytes) {
+    private static Cache<ScriptName, LuaScript> cacheOf(int bytes) {
         return CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumWeight(bytes)
-                .<Owned, LuaScript>weigher(
+                .<ScriptName, LuaScript>weigher(
                         (_, script) -> ENTRY_BYTES + script.source().length())
                 .build();
     }
 
     void loaded(String user, LuaScript script) {
-        loaded.put(new Owned(user, script.sha()), script);
+        loaded.put(new ScriptName(user, script.sha()), script);
     }
 
     void evaluated(String user, LuaScript script) {
         if (find(user, script.sha()) == null) {
-            evaluated.put(new Owned(user, script.sha()), script);
+            evaluated.put(new ScriptName(user, script.sha()), script);
         }
     }
 
     @Nullable
     LuaScript find(String user, String sha) {
-        Owned name = new Owned(user, sha);
+        ScriptName name = new ScriptName(user, sha);
         LuaScript script = loaded.getIfPresent(name);
         return script != null ? script : evaluated.getIfPresent(name);
     }

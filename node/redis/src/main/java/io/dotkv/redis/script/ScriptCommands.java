@@ -84,7 +84,10 @@ public final class ScriptCommands {
                         (int) session.caller().random().nextLong(),
                         call -> isReadOnly && writes(session, call)
                                 ? CompletableFuture.completedFuture(NO_WRITES)
-                                : session.call(keyspace, call)));
+                                : session.call(keyspace, call),
+                        call -> isReadOnly && writes(session, call)
+                                ? CompletableFuture.completedFuture(NO_WRITES)
+                                : session.callHere(keyspace, call)));
     }
 
     /** A script may name no key, so it passes the roles, quotas and the audit log by itself. */
@@ -94,7 +97,7 @@ public final class ScriptCommands {
                 session.context().caller().has(Access.Role.READ.anywhere()) ? Access.Role.READ : Access.Role.WRITE;
         return session.execute(new Operation.Authorize(List.of(role.anywhere())))
                 .thenAccept(Errors::orThrow)
-                .thenCompose(_ -> interpreters.run(script, invocation, session.scheduler()));
+                .thenCompose(_ -> interpreters.run(userOf(session), script, invocation, session.scheduler()));
     }
 
     private static int keyCount(List<Bytes> words) {

@@ -24,6 +24,11 @@ public record ScriptLimits(long memoryBytes, long computingNanos, long totalNano
         return new ScriptLimits(memoryBytes, TimeUnit.SECONDS.toNanos(5), TimeUnit.SECONDS.toNanos(30));
     }
 
+    /** Of the {@link SandboxPool}, in addition to {@link #memoryBytes}. */
+    long poolBytes() {
+        return memoryBytes / 4;
+    }
+
     long memoryOfOneBytes() {
         return memoryBytes / 2;
     }

@@ -219,16 +219,17 @@ public final class Session {
 
     /** Runs a request of a script. Any thread. The stage completes on the scheduler, and never fails. */
     public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
-        CommandSpec command = commands().find(request.words().getFirst());
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(
-                        _ -> {
-                            Reply refusal = RequestRules.inScript(command, request);
-                            return refusal != null
-                                    ? CompletableFuture.completedFuture(refusal)
-                                    : runInside(keyspace, Objects.requireNonNull(command), request);
-                        },
-                        scheduler()::execute);
+                .thenComposeAsync(_ -> callHere(keyspace, request), scheduler()::execute);
+    }
+
+    /** Like {@link #call}, for a caller that is on the scheduler. The stage may be complete when this returns. */
+    public CompletionStage<Reply> callHere(Keyspace keyspace, Request request) {
+        CommandSpec command = commands().find(request.words().getFirst());
+        Reply refusal = RequestRules.inScript(command, request);
+        return refusal != null
+                ? CompletableFuture.completedFuture(refusal)
+                : runInside(keyspace, Objects.requireNonNull(command), request);
     }
 
     /** Runs a request as a step of a program. An effect that has to wait for the commit replies 0. */

@@ -106,7 +106,9 @@ local function unescape(text, at)
 end
 
 local function decodeString(text, quote)
-  local parts, from = {}, quote + 1
+  local plain, behind = string.match(text, '^([^"\\]*)()', quote + 1)
+  if byte(text, behind) == byte('"') then return plain, behind + 1 end
+  local parts, from = { plain }, behind
   while true do
     local at = find(text, '["\\]', from) or expected("end of string", text, #text + 1)
     parts[#parts + 1] = sub(text, from, at - 1)

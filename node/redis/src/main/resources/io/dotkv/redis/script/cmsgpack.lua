@@ -80,7 +80,8 @@ local function readMap(input, count)
 end
 
 function read(input)
-  local code = unsigned(input, 1)
+  local code = string.byte(input.bytes, input.offset + 1) or host.fail("Missing bytes in input.")
+  input.offset = input.offset + 1
   if code < 0x80 then return code end
   if code < 0x90 then return readMap(input, code - 0x80) end
   if code < 0xA0 then return readArray(input, code - 0x90) end

@@ -2,7 +2,8 @@
 -- beside it, are those of LuaJIT; a script never gets them. It gets no native function that can take more than linear
 -- time or that calls back into Lua, since the hook that ends a script runs only between instructions.
 --
--- Whatever is needed from the node is asked for by a yield, whose first value names the question.
+-- Whatever is needed from the node is asked for by a yield, whose first value names the question. A table in its
+-- place has the words of a command.
 
 local ask, getinfo = coroutine.yield, debug.getinfo
 local NAME = "@user_script"
@@ -152,7 +153,7 @@ local function command(...)
       return { err = "ERR Command arguments must be strings or integers" }
     end
   end
-  return ask("call", words)
+  return ask(words)
 end
 
 local function refuse(why)
@@ -219,7 +220,6 @@ local globals = with({
   pcall = function(...) return caught(protected(...)) end,
   xpcall = function(body, handler) return handled(handler, protected(body)) end,
   tostring = shown,
-  loadstring = function(source) return compile(host.text(source, 1, "loadstring"), "=(string)") end,
   string = with({
     format = format,
     find = lazy("patterns", "find"),
@@ -230,13 +230,25 @@ local globals = with({
   }, string, "byte char len lower rep reverse sub upper"),
   table = with({ insert = insert, sort = lazy("tables", "sort") }, table, "concat foreach foreachi getn maxn remove"),
 }, _G, [[_VERSION assert collectgarbage error gcinfo getmetatable ipairs next pairs rawequal rawget rawset select
-  setmetatable tonumber type unpack]])
+  tonumber type unpack]])
 
 debug.setmetatable("", { __index = globals.string, __metatable = false })
+
+-- These never run on an event loop. The compiler needs a large native stack, and with metatables a script can make
+-- native functions call each other, where no hook runs.
+local onThread = {
+  loadstring = function(source) return compile(host.text(source, 1, "loadstring"), "=(string)") end,
+  setmetatable = setmetatable,
+}
 
 setmetatable(globals, {
   __index = function(_, name)
     if name == "cjson" or name == "cmsgpack" or name == "struct" then return host.library(name) end
+    if onThread[name] then
+      ask("thread")
+      globals[name] = onThread[name]
+      return onThread[name]
+    end
     host.fail("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'")
   end,
 })
@@ -247,13 +259,30 @@ setmetatable(environment, {
   __metatable = false,
 })
 
--- Ends with "returned" and a value, "invalid" and a message, or "raised", a message and a line. Without keys it only
--- compiles.
-return function(source, maxBytes, seed, keys, arguments)
+-- A library is loaded before the snapshot if the source has one of its words. Otherwise a run loads it on demand.
+local WORDS = {
+  cjson = "cjson", cmsgpack = "cmsgpack", struct = "struct.", patterns = "find( match( gsub(", rounding = "format(",
+  tables = "table.sort table.insert",
+}
+
+local function preload(source)
+  for library, words in pairs(WORDS) do
+    for word in string.gmatch(words, "%S+") do
+      if string.find(source, word, 1, true) then host.library(library) end
+    end
+  end
+end
+
+-- Ends with "returned" and a value, "invalid" and a message, or "raised", a message and a line. The node takes its
+-- snapshot at the question "compiled", so each run begins with the answer to that question.
+return function(source, maxBytes)
   maxSourceBytes, onlyLine = maxBytes, not string.find(source, "\n", 1, true) and 1 or nil
   local script, problem = compile(source, NAME)
   if not script then return "invalid", problem end
-  if not keys then return "returned" end
+  preload(source)
+  -- After a full collection, the next one is so far away that most runs have none.
+  collectgarbage()
+  local seed, keys, arguments = ask("compiled")
   globals.KEYS, globals.ARGV = keys, arguments
   math.randomseed(seed)
   local at

@@ -37,7 +37,11 @@ class InterpretersTest {
     private CompletableFuture<Reply> start(
             Interpreters interpreters, String source, Function<Request, CompletionStage<Reply>> commands) {
         return interpreters
-                .run(LuaScript.of(Bytes.utf8(source)), new Invocation(List.of(), List.of(), 1, commands), timer)
+                .run(
+                        "ada",
+                        LuaScript.of(Bytes.utf8(source)),
+                        new Invocation(List.of(), List.of(), 1, commands, commands),
+                        timer)
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES);
     }
@@ -78,8 +82,11 @@ class InterpretersTest {
                 "local t = {} for i = 1, 60 do t = {t, t} end cjson.encode(t)"
             })
     void aScriptIsEndedWhateverItSpendsItsTimeIn(String source) {
-        assertThat(errorOf(run(impatient, source + " redis.call('ping')")))
-                .startsWith("ERR the script has computed for more than");
+        for (String sandbox : List.of("new", "restored")) {
+            assertThat(errorOf(run(impatient, source + " redis.call('ping')")))
+                    .as(sandbox)
+                    .startsWith("ERR the script has computed for more than");
+        }
         assertThat(calls).isEmpty();
     }
 
@@ -97,6 +104,11 @@ class InterpretersTest {
                 "pcall(string.rep, 'x', 2^30) redis.call('ping')"
             })
     void aScriptIsEndedWhateverItSpendsItsMemoryOn(String source) {
+        // Once compiled, the script begins on the event loop, and goes on to a thread.
+        patient.run("ada", LuaScript.of(Bytes.utf8(source)), null, timer)
+                .toCompletableFuture()
+                .join();
+
         assertThat(errorOf(run(patient, source))).startsWith("OOM the script needs more than 8388608 bytes");
         assertThat(calls).isEmpty();
     }

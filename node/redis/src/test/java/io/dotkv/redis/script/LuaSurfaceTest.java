@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,11 +36,15 @@ class LuaSurfaceTest {
                 List.of(Bytes.utf8("key")),
                 List.of(Bytes.wrap(new byte[] {0, -1}), Bytes.EMPTY),
                 1,
+                commands.andThen(CompletableFuture::completedFuture),
                 commands.andThen(CompletableFuture::completedFuture));
-        return interpreters
-                .run(LuaScript.of(Bytes.utf8(source)), invocation, new SimulatedTime(1))
+        Supplier<Reply> once = () -> interpreters
+                .run("ada", LuaScript.of(Bytes.utf8(source)), invocation, new SimulatedTime(1))
                 .toCompletableFuture()
                 .join();
+        Reply first = once.get();
+        assertThat(once.get()).as("in the restored sandbox").isEqualTo(first);
+        return first;
     }
 
     private Reply run(String source) {

@@ -1,0 +1,179 @@
+package io.dotkv.redis.script;
+
+import io.dotkv.commands.CommandException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.util.Arrays;
+
+/**
+ * The memory of one state of Lua. Blocks come from one region for as long as they fit, and then <i>spill</i> to the
+ * allocator of LuaJIT. A state that has not spilled lies wholly in the region, so a copy of the region is a snapshot of
+ * the state. After each {@link #restore}, the same requests get the same addresses in the region.
+ *
+ * <p>It is used by one thread at a time.
+ */
+final class LuaHeap {
+
+    /*
+     * LuaJIT needs addresses of at most 47 bits, which malloc does not promise. So all memory comes from LuaJIT's own
+     * allocator, and an empty state, the owner, is the only way to get one. Pages that are never touched cost nothing.
+     *
+     * Freed blocks of the region form a list for each size class, linked by offsets in their first four bytes.
+     */
+
+    private static final int REGION_BYTES = 1 << 20;
+
+    /** What a run may allocate behind the snapshot before it spills. */
+    private static final int RUN_BYTES = 128 << 10;
+
+    private static final int OWNER_BYTES = 16 << 10;
+    private static final int ALIGNMENT = 16;
+
+    /** Size classes are multiples of the alignment up to this size, and have four steps for each doubling above it. */
+    private static final int SMALL_BYTES = 128;
+
+    private static final int NONE = -1;
+    private static final MethodHandle ALLOCATE = allocatorOfLuaJit();
+
+    @SuppressWarnings("restricted")
+    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+
+    private final long owner = newOwner();
+    private final long allocator;
+    private final long region;
+    private final int[] firstFree = new int[classOf(REGION_BYTES) + 1];
+    private int limit = (REGION_BYTES - RUN_BYTES) / 2;
+    private int top;
+    private int snapshotBytes;
+    private boolean hasSpilled;
+
+    /** @throws CommandException if the system has no memory */
+    LuaHeap() {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment found = arena.allocate(ValueLayout.JAVA_LONG);
+            LuaFunction.GET_ALLOCATOR.call(owner, found.address());
+            allocator = found.get(ValueLayout.JAVA_LONG, 0);
+        }
+        region = outside(0, 0, REGION_BYTES);
+        if (region == 0) {
+            LuaFunction.CLOSE.call(owner);
+            throw noMemory();
+        }
+        Arrays.fill(firstFree, NONE);
+    }
+
+    /** Whether a new block of this size would lie in the region. */
+    boolean fits(long bytes) {
+        return bytes <= limit && (top + rounded((int) bytes) <= limit || firstFree[classOf((int) bytes)] != NONE);
+    }
+
+    /** Allocates, resizes or frees, as Lua asks of an allocator. It gives 0 if the system has no memory. */
+    long reallocate(long block, long oldBytes, long newBytes) {
+        if (block != 0 && (block < region || block >= region + REGION_BYTES)) {
+            return outside(block, oldBytes, newBytes);
+        }
+        long moved = newBytes == 0 ? 0 : allocate(newBytes);
+        if (block != 0 && moved != 0) {
+            MemorySegment.copy(MEMORY, block, MEMORY, moved, Math.min(oldBytes, newBytes));
+        }
+        if (block != 0 && (moved != 0 || newBytes == 0)) {
+            int sizeClass = classOf((int) oldBytes);
+            MEMORY.set(ValueLayout.JAVA_INT, block, firstFree[sizeClass]);
+            firstFree[sizeClass] = (int) (block - region);
+        }
+        return moved;
+    }
+
+    private long allocate(long bytes) {
+        if (!fits(bytes)) {
+            hasSpilled = true;
+            return outside(0, 0, bytes);
+        }
+        int sizeClass = classOf((int) bytes);
+        int offset = firstFree[sizeClass];
+        if (offset == NONE) {
+            offset = top;
+            top += rounded((int) bytes);
+        } else {
+            firstFree[sizeClass] = MEMORY.get(ValueLayout.JAVA_INT, region + offset);
+        }
+        return region + offset;
+    }
+
+    /** Whether a block has ever been allocated outside the region. */
+    boolean hasSpilled() {
+        return hasSpilled;
+    }
+
+    /** The most memory that this heap would take, without spilling, after a {@link #snapshot} at this moment. */
+    long bytesWithSnapshot() {
+        return OWNER_BYTES + 2L * top + RUN_BYTES;
+    }
+
+    /** Lets the region grow no further. A heap without a snapshot gains nothing from it. */
+    void seal() {
+        limit = top;
+    }
+
+    /** Saves the content, once, of a heap that has not spilled. The copy lies behind the room for a run. */
+    void snapshot() {
+        snapshotBytes = top;
+        limit = top + RUN_BYTES;
+        MemorySegment.copy(MEMORY, region, MEMORY, region + limit, snapshotBytes);
+        Arrays.fill(firstFree, NONE);
+    }
+
+    /** Gives each byte of the region the value that it had at the snapshot. Spilled blocks must have been freed. */
+    void restore() {
+        MemorySegment.copy(MEMORY, region + limit, MEMORY, region, snapshotBytes);
+        MEMORY.asSlice(region + snapshotBytes, top - snapshotBytes).fill((byte) 0);
+        top = snapshotBytes;
+        Arrays.fill(firstFree, NONE);
+    }
+
+    /** Gives the memory back to the system. Spilled blocks must have been freed. */
+    void close() {
+        outside(region, REGION_BYTES, 0);
+        LuaFunction.CLOSE.call(owner);
+    }
+
+    private long outside(long block, long oldBytes, long newBytes) {
+        return LuaFunction.invoke(ALLOCATE, allocator, block, oldBytes, newBytes);
+    }
+
+    /** The distance between the size classes around this size. */
+    private static int stepOf(int bytes) {
+        return bytes <= SMALL_BYTES ? ALIGNMENT : Integer.highestOneBit(bytes - 1) / 4;
+    }
+
+    private static int rounded(int bytes) {
+        int step = stepOf(bytes);
+        return (bytes + step - 1) & -step;
+    }
+
+    private static int classOf(int bytes) {
+        int shift = Integer.numberOfTrailingZeros(stepOf(bytes));
+        return 4 * shift + ((bytes - 1) >> shift);
+    }
+
+    static CommandException noMemory() {
+        return new CommandException("OOM this node has no memory for a script");
+    }
+
+    private static long newOwner() {
+        long state = LuaFunction.NEW_STATE.call(0);
+        if (state == 0) {
+            throw noMemory();
+        }
+        return state;
+    }
+
+    private static MethodHandle allocatorOfLuaJit() {
+        long state = newOwner();
+        long function = LuaFunction.GET_ALLOCATOR.call(state, 0);
+        LuaFunction.CLOSE.call(state);
+        return LuaFunction.bind(MemorySegment.ofAddress(function), "ppppp");
+    }
+}

@@ -1,0 +1,4 @@
+package io.dotkv.redis.script;
+
+/** A script of one user. Users share nothing, even if their scripts have the same text. */
+record ScriptName(String user, String sha) {}
