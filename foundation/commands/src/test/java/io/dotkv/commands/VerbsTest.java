@@ -10,12 +10,17 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.testkit.Seeds;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,6 +39,16 @@ class VerbsTest {
                         .filter(verb -> !verb.isInternal())
                         .map(Verb::name)
                         .toList());
+    }
+
+    @Test
+    void theTableOfTheManualHasEveryVerb() throws IOException {
+        String firstCells = Files.readAllLines(Path.of("../../docs/guide/redis.md")).stream()
+                .dropWhile(line -> !line.startsWith("| commands |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .map(line -> line.substring(0, line.indexOf('|', 1)).toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining());
+        assertThat(Verbs.all()).allMatch(verb -> verb.isInternal() || firstCells.contains("`" + verb.name() + "`"));
     }
 
     @Test

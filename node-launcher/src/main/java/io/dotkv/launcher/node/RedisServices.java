@@ -75,7 +75,7 @@ final class RedisServices {
                 sessions.commands(), ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(sessions.commands());
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
-        databases.listen(events);
+        databases.listen(events.listener(sessions.commands()));
         ConnectionCommands.addTo(sessions.commands(), port, facts, parameters(facts, events));
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
+import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
@@ -13,6 +14,7 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.StepEvents;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ListIterator;
@@ -63,7 +65,8 @@ final class AlgebraRequest {
         for (Kind kind : List.of(Kind.SET, Kind.SORTED_SET)) {
             for (Operator operator : Operator.values()) {
                 table.add(spec(kind, operator, Use.REPLY));
-                table.add(spec(kind, operator, Use.STORE));
+                CommandSpec store = spec(kind, operator, Use.STORE);
+                table.add(store, StepEvents.storing(kind == Kind.SET ? EventClass.SET : EventClass.ZSET, store.name()));
             }
             table.add(spec(kind, Operator.INTER, Use.CARD));
         }

@@ -34,7 +34,7 @@ final class CommonSubsequence {
     static void addTo(CommandTable table) {
         KeyPositions two = KeyPositions.range(1, 2, 1);
         Handler.OnKeys handler =
-                (_, request, keyspace) -> keyspace.run(EachKeyCommands.each(Verbs.named("get"), two.in(request)))
+                (_, request, keyspace) -> keyspace.run(EachKeyCommands.each(Verbs.GET, two.in(request)))
                         .thenApply(both -> new CommonSubsequence()
                                 .run(stringOf(both.getFirst()), stringOf(both.getLast()), request));
         table.add(CommandSpec.program("lcs", -3, two, handler, CommandSpec.Flag.READONLY));

@@ -3,6 +3,8 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.EventClass;
+import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -19,6 +21,7 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.StepEvents;
 import io.dotkv.replication.api.Access;
 import java.util.Iterator;
 import java.util.List;
@@ -34,21 +37,34 @@ final class CopyCommands {
 
     private static final KeyPositions TWO = KeyPositions.range(1, 2, 1);
 
+    private static final StepEvents RENAMING = (step, executed) -> step.verb().equals(Verbs.DEL)
+            ? List.of(new KeyEvent(EventClass.GENERIC, "rename_from"))
+            : StepEvents.storing(EventClass.GENERIC, "rename_to").of(step, executed);
+
     private CopyCommands() {}
 
     static void addTo(CommandTable table) {
-        table.add(CommandSpec.program(
-                "rename",
-                3,
-                TWO,
-                moving((words, keyspace) -> rename(words, keyspace, true).thenApply(_ -> Reply.OK)),
-                Flag.WRITE));
-        table.add(CommandSpec.program(
-                "renamenx", 3, TWO, moving((words, keyspace) -> rename(words, keyspace, false)), Flag.WRITE));
+        table.add(
+                CommandSpec.program(
+                        "rename",
+                        3,
+                        TWO,
+                        moving((words, keyspace) ->
+                                rename(words, keyspace, true).thenApply(_ -> Reply.OK)),
+                        Flag.WRITE),
+                RENAMING);
+        table.add(
+                CommandSpec.program(
+                        "renamenx", 3, TWO, moving((words, keyspace) -> rename(words, keyspace, false)), Flag.WRITE),
+                RENAMING);
         table.add(CommandSpec.program("smove", 4, TWO, moving(CopyCommands::moveMember), Flag.WRITE));
-        table.add(CommandSpec.program("copy", -3, TWO, CopyCommands::copy, Flag.WRITE));
-        table.add(CommandSpec.program(
-                "zrangestore", -5, TWO, (_, request, keyspace) -> storeRange(request, keyspace), Flag.WRITE));
+        table.add(
+                CommandSpec.program("copy", -3, TWO, CopyCommands::copy, Flag.WRITE),
+                StepEvents.storing(EventClass.GENERIC, "copy_to"));
+        table.add(
+                CommandSpec.program(
+                        "zrangestore", -5, TWO, (_, request, keyspace) -> storeRange(request, keyspace), Flag.WRITE),
+                StepEvents.storing(EventClass.ZSET, "zrangestore"));
     }
 
     private static Handler.OnKeys moving(BiFunction<List<Bytes>, Keyspace, CompletionStage<Reply>> move) {
@@ -67,7 +83,7 @@ final class CopyCommands {
             }
             return requireOneKind(source, keyspace)
                     .thenCompose(_ -> copyAll(source, both.getLast().key(), keyspace))
-                    .thenCompose(_ -> keyspace.require(Command.of("del", source.key())))
+                    .thenCompose(_ -> keyspace.require(Command.of(Verbs.DEL, source.key())))
                     .thenApply(_ -> Reply.of(1));
         });
     }
@@ -76,7 +92,7 @@ final class CopyCommands {
     private static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
         List<Command> others = Stream.of(Kind.values())
                 .filter(kind -> kind != source.kind())
-                .map(kind -> Command.of(".describe", source.key(), Bytes.utf8(kind.name())))
+                .map(kind -> Command.of(Verbs.DESCRIBE, source.key(), Bytes.utf8(kind.name())))
                 .toList();
         return keyspace.run(others).thenAccept(all -> {
             for (Reply reply : all) {
@@ -127,11 +143,11 @@ final class CopyCommands {
             both.forEach(each -> each.requireOneOf(Kind.SET));
             Key source = both.getFirst().key();
             Key target = both.getLast().key();
-            return keyspace.require(Command.of("sismember", source, member))
+            return keyspace.require(Command.of(Verbs.SISMEMBER, source, member))
                     .thenCompose(isMember -> ReplyParts.number(isMember) == 0 || source.equals(target)
                             ? CompletableFuture.completedFuture(isMember)
-                            : keyspace.require(Command.of("sadd", target, member))
-                                    .thenCompose(_ -> keyspace.require(Command.of("srem", source, member)))
+                            : keyspace.require(Command.of(Verbs.SADD, target, member))
+                                    .thenCompose(_ -> keyspace.require(Command.of(Verbs.SREM, source, member)))
                                     .thenApply(_ -> isMember));
         });
     }
@@ -144,7 +160,7 @@ final class CopyCommands {
         Destination destination =
                 new Destination(keyspace, KeyNames.checked(request.words().get(1)), Kind.SORTED_SET, 0);
         Described source = new Described(KeyNames.checked(request.words().get(2)), Kind.SORTED_SET, 0, 0);
-        return keyspace.require(new Command(Verbs.named("zrange"), source.key(), request.after(2)))
+        return keyspace.require(new Command(Verbs.ZRANGE, source.key(), request.after(2)))
                 .thenCompose(range -> {
                     List<Bytes> names = ReplyParts.items(range).stream()
                             .map(ReplyParts::bytes)

@@ -31,7 +31,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
     static final int PAGE_ELEMENTS = 1_000;
 
     static CompletionStage<List<Described>> all(List<Bytes> names, Keyspace keyspace) {
-        return keyspace.require(EachKeyCommands.each(Verbs.named(".describe"), names))
+        return keyspace.require(EachKeyCommands.each(Verbs.DESCRIBE, names))
                 .thenApply(replies -> IntStream.range(0, names.size())
                         .mapToObj(at -> of(new Key(names.get(at)), ReplyParts.items(replies.get(at))))
                         .toList());
@@ -55,7 +55,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
         Bytes name = Bytes.utf8(kind.name());
         Bytes[] cursor = {Bytes.EMPTY};
         return Requester.repeat(() -> keyspace.require(
-                        Command.of(".page", key, name, cursor[0], Argument.of(PAGE_ELEMENTS)))
+                        Command.of(Verbs.PAGE, key, name, cursor[0], Argument.of(PAGE_ELEMENTS)))
                 .thenCompose(reply -> {
                     List<Reply> parts = ReplyParts.items(reply);
                     cursor[0] = ReplyParts.bytes(parts.getFirst());
@@ -71,7 +71,7 @@ record Described(Key key, @Nullable Kind kind, long size, long expiresMillis) {
 
     /** The scores of some names in a set or sorted set: 1 in a set, and NaN for one that is absent. */
     CompletionStage<double[]> scoresOf(List<Bytes> names, Keyspace keyspace) {
-        Verb verb = Verbs.named(kind == Kind.SET ? "smismember" : "zmscore");
+        Verb verb = kind == Kind.SET ? Verbs.SMISMEMBER : Verbs.ZMSCORE;
         return keyspace.require(Lists.partition(names, PAGE_ELEMENTS).stream()
                         .map(some -> new Command(verb, key, List.copyOf(some)))
                         .toList())

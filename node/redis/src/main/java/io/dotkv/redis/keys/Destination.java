@@ -60,7 +60,7 @@ final class Destination {
             bytes += element.sizeBytes();
         }
         isBegun = true;
-        return keyspace.require(new Command(Verbs.named(".load"), key, words)).thenApply(reply -> {
+        return keyspace.require(new Command(Verbs.LOAD, key, words)).thenApply(reply -> {
             size = ReplyParts.number(reply);
             return true;
         });
@@ -71,6 +71,6 @@ final class Destination {
         return write(last)
                 .thenCompose(_ -> isBegun
                         ? ReplyParts.done(size)
-                        : keyspace.require(Command.of("del", key)).thenApply(_ -> Reply.of(0)));
+                        : keyspace.require(Command.of(Verbs.DEL, key)).thenApply(_ -> Reply.of(0)));
     }
 }

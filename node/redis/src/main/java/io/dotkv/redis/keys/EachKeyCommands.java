@@ -59,7 +59,7 @@ final class EachKeyCommands {
     }
 
     private static CompletionStage<Reply> get(Request request, Keyspace keyspace) {
-        return keyspace.run(each(Verbs.named("get"), request.after(0))).thenApply(all -> {
+        return keyspace.run(each(Verbs.GET, request.after(0))).thenApply(all -> {
             ReplyItems values = new ReplyItems();
             all.forEach(one ->
                     values.add(Errors.hasCode(one, CommandException.WRONG_TYPE) ? Reply.NIL : Errors.orThrow(one)));
@@ -76,7 +76,7 @@ final class EachKeyCommands {
                 pairs.stream().allMatch(pair -> pair.getLast().length() <= maxValueBytes),
                 "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         return pairs.stream()
-                .map(pair -> Command.of("set", KeyNames.checked(pair.getFirst()), pair.getLast()))
+                .map(pair -> Command.of(Verbs.SET, KeyNames.checked(pair.getFirst()), pair.getLast()))
                 .toList();
     }
 
@@ -105,7 +105,7 @@ final class EachKeyCommands {
         if (request.words().size() % 2 == 0) {
             throw CommandException.arity(request.name());
         }
-        return sum(Verbs.named("exists"), PAIRS.in(request), keyspace)
+        return sum(Verbs.EXISTS, PAIRS.in(request), keyspace)
                 .thenCompose(present -> present > 0
                         ? ReplyParts.done(0)
                         : set(session, request, keyspace).thenApply(_ -> Reply.of(1)));

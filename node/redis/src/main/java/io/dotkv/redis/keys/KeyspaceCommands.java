@@ -19,6 +19,7 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.StepEvents;
 import io.dotkv.replication.api.Access;
 import java.util.Arrays;
 import java.util.List;
@@ -48,8 +49,8 @@ final class KeyspaceCommands {
         table.add(listing("keys", 2, KeyspaceCommands::keys));
         table.add(listing("dbsize", 1, (session, _, eachPage) -> size(session, eachPage)));
         table.add(reading("randomkey", 1, (session, _) -> randomKey(session)));
-        table.add(flushing("flushdb", session -> List.of(session.database())));
-        table.add(flushing("flushall", _ -> List.of(0, 1)));
+        table.add(flushing("flushdb", session -> List.of(session.database())), StepEvents.NONE);
+        table.add(flushing("flushall", _ -> List.of(0, 1)), StepEvents.NONE);
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
@@ -146,7 +147,7 @@ final class KeyspaceCommands {
                 isBegun.set(true);
                 KeyProgram delete = keyspace -> {
                     keyspace.stepsOf(request.name());
-                    return EachKeyCommands.sum(Verbs.named("del"), page.names(), keyspace)
+                    return EachKeyCommands.sum(Verbs.DEL, page.names(), keyspace)
                             .thenApply(Reply::of);
                 };
                 return outer != null && outer.database() == database

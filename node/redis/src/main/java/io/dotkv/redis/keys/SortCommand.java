@@ -5,8 +5,10 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
+import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.ReplyItems;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
@@ -19,6 +21,7 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.StepEvents;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,12 +57,14 @@ final class SortCommand {
     }
 
     static void addTo(CommandTable table) {
-        table.add(CommandSpec.program(
-                "sort",
-                -2,
-                KeyPositions.FIRST,
-                (_, request, keyspace) -> new SortCommand(keyspace).run(request, true),
-                Flag.WRITE));
+        table.add(
+                CommandSpec.program(
+                        "sort",
+                        -2,
+                        KeyPositions.FIRST,
+                        (_, request, keyspace) -> new SortCommand(keyspace).run(request, true),
+                        Flag.WRITE),
+                StepEvents.storing(EventClass.LIST, "sortstore"));
         table.add(CommandSpec.program(
                 "sort_ro",
                 -2,
@@ -196,8 +201,8 @@ final class SortCommand {
                         .concat(bytesOf(pattern.substring(star + 1, end))))
                 .filter(KeyNames::isValid)
                 .map(name -> end == arrow
-                        ? Command.of("hget", new Key(name), bytesOf(pattern.substring(end + 2)))
-                        : Command.of("get", new Key(name)));
+                        ? Command.of(Verbs.HGET, new Key(name), bytesOf(pattern.substring(end + 2)))
+                        : Command.of(Verbs.GET, new Key(name)));
     }
 
     private static String textOf(Bytes bytes) {

@@ -1,14 +1,13 @@
 package io.dotkv.redis.pubsub;
 
 import io.dotkv.bus.Bus;
-import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
-import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.database.ChangeListener;
+import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import java.util.List;
@@ -18,14 +17,17 @@ import java.util.concurrent.CompletionStage;
  * Publishes keyspace notifications, and is the parameter that switches them. Nothing waits for them: when the bus has
  * no room they are dropped. Any thread.
  */
-public record KeyspaceEvents(Bus bus) implements ChangeListener, ConfigParameter {
+public record KeyspaceEvents(Bus bus) implements ConfigParameter {
 
-    @Override
-    public void changed(int database, Command command, Executed executed, String origin) {
-        if (EventLetters.areOn(bus.eventLetters())) {
-            EventNames.of(command, executed, origin)
-                    .forEach(event -> publish(database, command.key().bytes(), event));
-        }
+    /** Publishes the changes that the commands of a table make. */
+    public ChangeListener listener(CommandTable table) {
+        return (database, command, executed, origin) -> {
+            if (EventLetters.areOn(bus.eventLetters())) {
+                table.eventsOf(origin)
+                        .of(command, executed)
+                        .forEach(event -> publish(database, command.key().bytes(), event));
+            }
+        };
     }
 
     void publish(int database, Bytes key, KeyEvent event) {

@@ -4,7 +4,7 @@
  * {@code Subscriber}, whose {@code Inbox} brings messages to its thread. {@code ChannelAccess} says who may see what.
  *
  * <p>{@link io.dotkv.redis.pubsub.KeyspaceEvents} publishes what the commands of this node's clients have changed,
- * under the {@code EventNames} of Valkey, and {@link io.dotkv.redis.pubsub.ExpiryEvents} what has expired in its
+ * under the event names of Valkey, and {@link io.dotkv.redis.pubsub.ExpiryEvents} what has expired in its
  * storage.
  */
 @NullMarked

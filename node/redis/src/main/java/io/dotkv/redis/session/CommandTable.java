@@ -14,6 +14,7 @@ public final class CommandTable {
     private static final int MAX_NAME_BYTES = 32;
 
     private final SortedMap<String, CommandSpec> byName = new TreeMap<>();
+    private final SortedMap<String, StepEvents> events = new TreeMap<>();
 
     /* Open addressing by the bytes of the name in any case, so that a request needs no string. */
     private final @Nullable CommandSpec[] slots = new CommandSpec[SLOTS];
@@ -29,6 +30,17 @@ public final class CommandTable {
             throw new IllegalArgumentException("two commands are named " + command.name());
         }
         slots[slotOf(Bytes.utf8(command.name()).array())] = command;
+    }
+
+    /** Adds a command whose events are not those of its steps. */
+    public void add(CommandSpec command, StepEvents ofSteps) {
+        add(command);
+        events.put(command.name(), ofSteps);
+    }
+
+    /** The events of the command with a name in lower case. */
+    public StepEvents eventsOf(String name) {
+        return events.getOrDefault(name, StepEvents.OF_VERBS);
     }
 
     /** The command with a name in any case, if there is one. */

@@ -138,11 +138,12 @@ final class ChannelRolesTest {
     }
 
     private void set(String key) {
-        events.changed(
-                0,
-                Command.of("set", Key.of(key), Bytes.EMPTY),
-                new Executed(Reply.OK, Executed.Effect.CHANGED, 1),
-                "set");
+        events.listener(sessions.commands())
+                .changed(
+                        0,
+                        Command.of("set", Key.of(key), Bytes.EMPTY),
+                        new Executed(Reply.OK, Executed.Effect.CHANGED, 1),
+                        "set");
     }
 
     @Test

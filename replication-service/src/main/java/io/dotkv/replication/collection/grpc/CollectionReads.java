@@ -2,6 +2,8 @@ package io.dotkv.replication.collection.grpc;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.proto.collection.v1.DescribeRequest;
@@ -35,10 +37,10 @@ final class CollectionReads {
         List<Bytes> members = request.members(get.getMembersList().asByteStringList(), get.getRawMembersList());
         int maxBytes = request.check.answerBytes(get.getMaxAnswerBytes());
         request.check.form(get.getForm());
-        String verb = switch (kind) {
-            case HASH -> "hmget";
-            case SORTED_SET -> "zmscore";
-            default -> "smismember";
+        Verb verb = switch (kind) {
+            case HASH -> Verbs.HMGET;
+            case SORTED_SET -> Verbs.ZMSCORE;
+            default -> Verbs.SMISMEMBER;
         };
         return request.run(verb, members, reply -> {
             GetResponse response =
@@ -71,7 +73,7 @@ final class CollectionReads {
 
     static Decoded<?, RankResponse> rank(RankRequest rank, CollectionRequest request) {
         return request.run(
-                rank.getReverse() ? "zrevrank" : "zrank",
+                rank.getReverse() ? Verbs.ZREVRANK : Verbs.ZRANK,
                 List.of(request.member()),
                 reply -> reply instanceof Reply.Int(long before)
                         ? RankResponse.newBuilder().setRank(before).build()
@@ -83,7 +85,7 @@ final class CollectionReads {
                 ? List.of()
                 : List.of(Bytes.utf8(request.kind(describe.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST)
                         .name()));
-        return request.run(".describe", words, reply -> {
+        return request.run(Verbs.DESCRIBE, words, reply -> {
             List<Reply> items = ElementCodec.items(reply);
             DescribeResponse.Builder response =
                     DescribeResponse.newBuilder().setSize(ElementCodec.integer(items.get(1)));
@@ -115,7 +117,7 @@ final class CollectionReads {
                 List.of(Bytes.utf8(kind.name()), position.cursor(), Argument.of(Math.min(pageSize, position.left()))));
         words.addAll(options);
         ElementCodec codec = new ElementCodec(request.key, kind, scan.getForm());
-        return request.run(".page", words, reply -> {
+        return request.run(Verbs.PAGE, words, reply -> {
             List<Reply> items = ElementCodec.items(reply);
             List<Element> elements = codec.elements(items.get(3));
             return ScanResponse.newBuilder()

@@ -11,7 +11,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verbs;
+import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.collection.v1.Kind;
@@ -139,11 +139,11 @@ final class CollectionRequest {
     }
 
     /** The request as a command whose reply is no error when it is encoded. */
-    <T> Decoded<?, T> run(String verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
-        Command command = new Command(Verbs.named(verb), key, arguments);
+    <T> Decoded<?, T> run(Verb verb, List<Bytes> arguments, Decoded.Encode<Reply, T> encode) {
+        Command command = new Command(verb, key, arguments);
         // An id that is made here is told to the client, which may repeat the write under it.
         boolean writes = command.verb().writes();
-        RunCommands run = new RunCommands(List.of(command), level, idOf(verb), 0, writes, deadlineNanos);
+        RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos);
         return new Decoded<>(
                 check.passed(run),
                 result -> switch (result.flatMap(List::getFirst)) {

@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.collection.v1.AddRequest;
@@ -41,11 +43,11 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
         for (int index = 0; index < count && request.check.isValid(); index++) {
             words.addAll(wordsOf(add.getElements(index), kind, "elements[" + index + "].", request));
         }
-        String verb = switch (kind) {
-            case HASH -> "hset";
-            case SORTED_SET -> "zadd";
-            case LIST -> add.getFront() ? "lpush" : "rpush";
-            default -> "sadd";
+        Verb verb = switch (kind) {
+            case HASH -> Verbs.HSET;
+            case SORTED_SET -> Verbs.ZADD;
+            case LIST -> add.getFront() ? Verbs.LPUSH : Verbs.RPUSH;
+            default -> Verbs.SADD;
         };
         return request.run(verb, words, reply -> {
             AddResponse.Builder response = AddResponse.newBuilder().setRequestId(request.id());
@@ -74,10 +76,10 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
     }
 
     Decoded<?, RemoveResponse> remove(RemoveRequest remove, CollectionRequest request) {
-        String verb = switch (request.kind(remove.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET)) {
-            case HASH -> "hdel";
-            case SORTED_SET -> "zrem";
-            default -> "srem";
+        Verb verb = switch (request.kind(remove.getKind(), Kind.SET, Kind.HASH, Kind.SORTED_SET)) {
+            case HASH -> Verbs.HDEL;
+            case SORTED_SET -> Verbs.ZREM;
+            default -> Verbs.SREM;
         };
         return request.run(
                 verb,
@@ -94,7 +96,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
         IncrementResponse.Builder response = IncrementResponse.newBuilder().setRequestId(request.id());
         if (increment.hasAddToScore()) {
             return request.run(
-                    "zincrby",
+                    Verbs.ZINCRBY,
                     List.of(word(request.score("add_to_score", increment.getAddToScore())), member),
                     reply -> response.setScore(((Reply.Real) reply).value()).build());
         }
@@ -102,7 +104,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
             request.check.wrong("add_to_value", "is missing: set it for a hash, or add_to_score for a sorted set");
         }
         return request.run(
-                "hincrby",
+                Verbs.HINCRBY,
                 List.of(member, Argument.of(increment.getAddToValue())),
                 reply -> response.setValue(ElementCodec.integer(reply)).build());
     }
@@ -117,7 +119,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
         List<Bytes> words = List.of(Bytes.utf8(kind.name()), Argument.of(count), Bytes.utf8("rev"));
         ElementCodec codec = new ElementCodec(request.key, kind, pop.getForm());
         return request.run(
-                ".pop",
+                Verbs.POP,
                 pop.getBack() ? words : words.subList(0, 2),
                 reply -> PopResponse.newBuilder()
                         .addAllElements(codec.elements(reply))
@@ -132,7 +134,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
                 clock::wallMillis,
                 request.check);
         return request.run(
-                millis == 0 ? "persist" : "pexpireat",
+                millis == 0 ? Verbs.PERSIST : Verbs.PEXPIREAT,
                 millis == 0 ? List.of() : List.of(Argument.of(millis)),
                 reply -> ExpireResponse.newBuilder()
                         .setChanged(ElementCodec.integer(reply) > 0)
@@ -142,7 +144,7 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
 
     static Decoded<?, DeleteResponse> delete(CollectionRequest request) {
         return request.run(
-                "del",
+                Verbs.DEL,
                 List.of(),
                 reply -> DeleteResponse.newBuilder()
                         .setDeleted(ElementCodec.integer(reply) > 0)

@@ -10,6 +10,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
@@ -67,12 +68,12 @@ final class StrictTarget implements ImportTarget {
     }
 
     private static Command commandOf(CollectionKind kind, List<SourceItem> page) {
-        String verb = switch (kind) {
-            case STRING -> "set";
-            case SET -> "sadd";
-            case HASH -> "hset";
-            case SORTED_SET -> "zadd";
-            case LIST -> "rpush";
+        Verb verb = switch (kind) {
+            case STRING -> Verbs.SET;
+            case SET -> Verbs.SADD;
+            case HASH -> Verbs.HSET;
+            case SORTED_SET -> Verbs.ZADD;
+            case LIST -> Verbs.RPUSH;
         };
         Stream<Bytes> words = page.stream().flatMap(item -> switch (kind) {
             case STRING, SET, LIST -> Stream.of(item.first());
@@ -80,7 +81,7 @@ final class StrictTarget implements ImportTarget {
             case SORTED_SET -> Stream.of(item.second(), item.first());
         });
         return new Command(
-                Verbs.named(verb),
+                verb,
                 ANY,
                 words.map(word -> io.dotkv.kernel.Bytes.wrap(word.toByteArray()))
                         .toList());
