@@ -55,14 +55,7 @@ public final class KeyVerbs {
 
     /** What {@code TYPE} calls a kind, or an absent key. */
     public static String typeName(@Nullable Kind kind) {
-        return switch (kind) {
-            case null -> "none";
-            case STRING -> "string";
-            case SET -> "set";
-            case HASH -> "hash";
-            case SORTED_SET -> "zset";
-            case LIST -> "list";
-        };
+        return kind == null ? "none" : kind.typeName();
     }
 
     private static Reply delete(List<Bytes> words, Slot slot) {

@@ -40,7 +40,7 @@ final class ScanVerbs {
             if (matches(asked.pattern(), element.name())) {
                 items.add(element.name());
                 if (asked.hasValues()) {
-                    items.add(kind == Kind.HASH ? element.value() : Bytes.utf8(Doubles.format(element.score())));
+                    items.add(kind.hasValues() ? element.value() : Bytes.utf8(Doubles.format(element.score())));
                 }
             }
         }
@@ -74,17 +74,17 @@ final class ScanVerbs {
     private static Asked options(Kind kind, List<Bytes> words) {
         Bytes pattern = Bytes.utf8("*");
         long count = 10;
-        boolean hasValues = kind != Kind.SET;
+        boolean hasValues = kind.hasValues() || kind.hasScores();
         for (Iterator<Bytes> rest = words.listIterator(1); rest.hasNext(); ) {
             switch (Argument.option(rest.next())) {
                 case "match" -> pattern = Argument.next(rest);
                 case "count" -> count = Argument.integer(Argument.next(rest));
                 case "novalues" -> {
-                    CommandException.unless(kind == Kind.HASH, "ERR NOVALUES option can only be used in HSCAN");
+                    CommandException.unless(kind.hasValues(), "ERR NOVALUES option can only be used in HSCAN");
                     hasValues = false;
                 }
                 case "noscores" -> {
-                    CommandException.unless(kind == Kind.SORTED_SET, "ERR NOSCORES option can only be used in ZSCAN");
+                    CommandException.unless(kind.hasScores(), "ERR NOSCORES option can only be used in ZSCAN");
                     hasValues = false;
                 }
                 default -> throw CommandException.syntax();

@@ -119,7 +119,7 @@ final class SlotElements {
     }
 
     private Element checked(Element element) {
-        int mostBytes = kind == Kind.SORTED_SET ? Element.MAX_SORTED_NAME_BYTES : Element.MAX_NAME_BYTES;
+        int mostBytes = kind.maxNameBytes();
         if (element.name().length() > mostBytes) {
             throw new CommandException("ERR member or field exceeds maximum allowed size (" + mostBytes + " bytes)");
         }

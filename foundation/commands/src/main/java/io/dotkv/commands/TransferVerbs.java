@@ -115,17 +115,15 @@ final class TransferVerbs {
         Kind kind = kindOf(words.get(0));
         long count = countOf(words.get(2));
         Walk walk = Walk.parse(words.subList(3, words.size()));
-        Part part = switch (kind) {
-            case STRING ->
-                new Part(
-                        slot.holds(kind)
-                                ? List.of(
-                                        Element.field(Bytes.EMPTY, slot.state().string()))
-                                : List.of(),
-                        Bytes.EMPTY);
-            case SET, HASH -> byHash(new SlotElements(slot, kind), words.get(1), count);
-            case SORTED_SET, LIST -> inOrder(new SlotElements(slot, kind), walk.after(words.get(1)), count);
-        };
+        Part part;
+        if (kind == Kind.STRING) {
+            Bytes string = slot.string();
+            part = new Part(string == null ? List.of() : List.of(Element.field(Bytes.EMPTY, string)), Bytes.EMPTY);
+        } else if (kind.isOrdered()) {
+            part = inOrder(new SlotElements(slot, kind), walk.after(words.get(1)), count);
+        } else {
+            part = byHash(new SlotElements(slot, kind), words.get(1), count);
+        }
         return Reply.array(List.of(
                 Reply.of(part.next()), sizeOf(kind, slot), Reply.of(slot.state().expiresMillis()), part.triples()));
     }
@@ -203,18 +201,17 @@ final class TransferVerbs {
 
     /** Returns the new size. */
     private static long write(Kind kind, List<Bytes> triples, SlotElements elements, CommandId id) {
-        Element tail = kind == Kind.LIST ? elements.end(true) : null;
+        Element tail = kind.order() == Kind.Order.POSITION ? elements.end(true) : null;
         long size = elements.size();
         for (int index = 0; index < triples.size() / 3; index++) {
             Bytes name = triples.get(3 * index);
             Bytes value = triples.get(3 * index + 2);
-            size += kind == Kind.LIST || elements.get(name) == null ? 1 : 0;
+            size += !kind.hasNames() || elements.get(name) == null ? 1 : 0;
             elements.put(
-                    switch (kind) {
-                        case SET -> Element.member(name);
-                        case HASH, STRING -> Element.field(name, value);
-                        case SORTED_SET -> Element.scored(name, scoreOf(triples.get(3 * index + 1)));
-                        case LIST ->
+                    switch (kind.order()) {
+                        case NONE -> kind.hasValues() ? Element.field(name, value) : Element.member(name);
+                        case SCORE -> Element.scored(name, scoreOf(triples.get(3 * index + 1)));
+                        case POSITION ->
                             new Element(ListPositions.name(id, index), ListPositions.beyond(tail, index + 1L), value);
                     });
         }

@@ -31,28 +31,23 @@ final class ValueFormat {
 
     private ValueFormat() {}
 
-    private static char letterOf(Kind kind) {
-        return switch (kind) {
-            case STRING -> 't';
-            case SET -> 's';
-            case HASH -> 'h';
-            case SORTED_SET -> 'z';
-            case LIST -> 'l';
-        };
-    }
-
     static Bytes write(Kind kind, KeyState state) {
         if (kind == Kind.STRING && !state.string().startsWith(MARK)) {
             return state.string();
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(MARK.array());
-        out.write(letterOf(kind));
+        out.write(kind.letter());
         out.writeBytes(state.string().array());
         state.walk(kind, Range.ALL, false, 0).forEachRemaining(element -> {
-            writePart(out, kind == Kind.LIST ? element.value() : element.name());
-            if (kind == Kind.HASH || kind == Kind.SORTED_SET) {
-                writePart(out, kind == Kind.HASH ? element.value() : element.rank());
+            if (kind.hasNames()) {
+                writePart(out, element.name());
+            }
+            if (kind.hasScores()) {
+                writePart(out, element.rank());
+            }
+            if (kind.hasValues()) {
+                writePart(out, element.value());
             }
         });
         return Bytes.wrap(out.toByteArray());
@@ -74,7 +69,7 @@ final class ValueFormat {
             byte letter = in.get();
             try {
                 for (Kind kind : Kind.values()) {
-                    if (letterOf(kind) == letter) {
+                    if (kind.letter() == letter) {
                         return read(kind, in);
                     }
                 }
@@ -90,18 +85,23 @@ final class ValueFormat {
     private static Edit read(Kind kind, ByteBuffer in) {
         Edit edit = new Edit();
         for (int index = 0; in.hasRemaining(); index++) {
-            switch (kind) {
-                case STRING -> edit.putString(readBytes(in, in.remaining()));
-                case SET -> edit.put(kind, Element.member(readPart(in)));
-                case HASH -> edit.put(kind, Element.field(readPart(in), readPart(in)));
-                case SORTED_SET -> edit.put(kind, Element.scored(readPart(in), Scores.decode(readPart(in))));
-                case LIST -> {
-                    Bytes position = ListPositions.rank(index);
-                    edit.put(kind, new Element(position, position, readPart(in)));
-                }
+            if (kind == Kind.STRING) {
+                edit.putString(readBytes(in, in.remaining()));
+            } else {
+                edit.put(kind, readElement(kind, index, in));
             }
         }
         return edit;
+    }
+
+    private static Element readElement(Kind kind, int index, ByteBuffer in) {
+        Bytes name = kind.hasNames() ? readPart(in) : ListPositions.rank(index);
+        Bytes rank = switch (kind.order()) {
+            case NONE -> Bytes.EMPTY;
+            case SCORE -> Scores.encode(Scores.decode(readPart(in)));
+            case POSITION -> name;
+        };
+        return new Element(name, rank, kind.hasValues() ? readPart(in) : Bytes.EMPTY);
     }
 
     private static Bytes readPart(ByteBuffer in) {

@@ -5,7 +5,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
-import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.Content;
@@ -167,7 +166,7 @@ final class FeedDelivery {
                 collection.digestIn(change.key()),
                 change.row().leaves().stream()
                         .findFirst()
-                        .filter(_ -> collection.kind() != Kind.LIST)
+                        .filter(_ -> collection.kind().hasNames())
                         .map(ElementLeaves::nameOf),
                 content.isEmpty()
                         ? Optional.empty()

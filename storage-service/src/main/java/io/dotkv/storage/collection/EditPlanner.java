@@ -13,11 +13,13 @@ import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.collection.ElementPlace.RowSize;
 import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -28,7 +30,7 @@ import java.util.Set;
 final class EditPlanner {
 
     static final int INLINE_LEAVES = 64;
-    static final int INLINE_BYTES = 16 << 10;
+    private static final RowSize INLINE_LIMIT = new RowSize(INLINE_LEAVES, 16 << 10);
 
     /** A write is one batch and one message. */
     private static final long WRITE_BYTES = 32 << 20;
@@ -53,7 +55,7 @@ final class EditPlanner {
     static void check(Key key, Edit edit) {
         long bytes = 0;
         for (Map.Entry<Bytes, Edit.Change> change : edit.elements().sequencedEntrySet()) {
-            int most = edit.kind() == Kind.SORTED_SET ? Element.MAX_SORTED_NAME_BYTES : Element.MAX_NAME_BYTES;
+            int most = Objects.requireNonNull(edit.kind()).maxNameBytes();
             if (change.getKey().length() > most) {
                 throw new CommandException("ERR a member or field of this type has at most " + most + " bytes");
             }
@@ -107,7 +109,7 @@ final class EditPlanner {
             }
         }
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
-        boolean spills = wasLarge || !fitsInline(leaves, inline);
+        boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT);
         if (spills && !wasLarge) {
             require(Feature.LARGE_COLLECTIONS);
         }
@@ -118,14 +120,18 @@ final class EditPlanner {
         boolean removesLarge = false;
         for (Map.Entry<Bytes, Edit.Change> each : edit.elements().sequencedEntrySet()) {
             Bytes name = each.getKey();
-            boolean isInline = inline.contains(name);
+            ElementPlace place = ElementPlace.of(spills, inline.contains(name), !(each.getValue() instanceof Edit.Add));
             switch (each.getValue()) {
-                case Edit.Put(Element element) when !spills -> write.inline().put(kind, element, expiresMillis);
-                case Edit.Add add when !spills || isInline -> write.inline().add(kind, add, expiresMillis);
+                case Edit.Put(Element element)
+                when place == ElementPlace.INLINE -> write.inline().put(kind, element, expiresMillis);
+                case Edit.Add add
+                when place == ElementPlace.INLINE -> write.inline().add(kind, add, expiresMillis);
                 case Edit.Add add -> write.element(kind, name).add(kind, add, 0);
                 case Edit.Put(Element element) -> {
                     write.element(kind, name).put(kind, element, 0);
-                    leaving.add(name);
+                    if (place == ElementPlace.BOTH) {
+                        leaving.add(name);
+                    }
                 }
                 case Edit.Remove _ -> {
                     // Both places: another replica may have missed the write that moved the element.
@@ -143,7 +149,8 @@ final class EditPlanner {
         }
     }
 
-    private boolean fitsInline(List<Leaf> leaves, Set<Bytes> inline) {
+    /** Removals need no room, whatever the row holds. */
+    private RowSize sizeIfInline(List<Leaf> leaves, Set<Bytes> inline) {
         int written = 0;
         int added = 0;
         long bytes = Leaf.sizeBytes(leaves);
@@ -154,7 +161,7 @@ final class EditPlanner {
                 bytes += sizeOf(each.getValue());
             }
         }
-        return written == 0 || (leaves.size() + added <= INLINE_LEAVES && bytes <= INLINE_BYTES);
+        return written == 0 ? RowSize.NONE : new RowSize(leaves.size() + added, bytes);
     }
 
     /** @param isStringReplaced whether the string is written again, with its expiry */

@@ -7,7 +7,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
-import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.storage.api.engine.Engine;
@@ -85,7 +84,7 @@ final class ElementIndex {
 
     /** No command walks a list by digests. */
     private boolean hasDigests() {
-        return keys.kind() != Kind.LIST && !header.cleared.isEmpty();
+        return keys.kind().hasNames() && !header.cleared.isEmpty();
     }
 
     DotSet cleared() {

@@ -86,7 +86,7 @@ final class LargeCollection implements AutoCloseable {
     }
 
     private Element element(Bytes order, Bytes digest) {
-        if (kind == Kind.SORTED_SET) {
+        if (!kind.hasValues()) {
             return new Element(
                     Bytes.wrap(Arrays.copyOfRange(order.array(), Scores.BYTES, order.length())),
                     Bytes.wrap(Arrays.copyOf(order.array(), Scores.BYTES)),

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
@@ -17,9 +18,11 @@ import io.dotkv.kernel.types.TypeChange;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.collection.ElementPlace.RowSize;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out deletes and updates of data types on keys that have element rows, or that need them. */
 public final class LargeUpdates {
@@ -36,7 +39,7 @@ public final class LargeUpdates {
     }
 
     /** Whether elements of an update can go to rows of their own when the row of the key is full. */
-    public boolean maySpill(Key key, Update update) {
+    private boolean maySpill(Key key, Update update) {
         return ports.peers().support(Feature.LARGE_COLLECTIONS)
                 && ElementRows.mayOwn(key)
                 && update.steps().stream().anyMatch(step -> step.element() != null);
@@ -50,18 +53,35 @@ public final class LargeUpdates {
         return write.stage(origin.requestId);
     }
 
-    /** @param isFull whether the row of the key has no room for the update */
-    public Delta update(Key key, Row before, Update update, boolean isFull, Origin origin)
-            throws ImpossibleChangeException {
+    /** The size of the key's row with the whole update. It is computed only if the update could make it spill. */
+    private RowSize sizeIfInline(Key key, Row before, Update update, Origin origin) throws ImpossibleChangeException {
+        if (before.leaves().size() + update.steps().size() <= limits.leaves()
+                || update.isRenewal()
+                || !maySpill(key, update)) {
+            return RowSize.NONE;
+        }
+        Row exported = before.fill(ports.rows().clock());
+        List<Leaf> leaves = update.draft(key, exported, ports.rows().next(origin.own), origin.time, origin.nowMillis)
+                .leaves();
+        return new RowSize(leaves.size(), Leaf.sizeBytes(leaves));
+    }
+
+    /** Returns null, and stages nothing, if the key has no element rows and needs none. */
+    public @Nullable Delta update(Key key, Row before, Update update, Origin origin) throws ImpossibleChangeException {
+        RowSize wanted = sizeIfInline(key, before, update, origin);
+        RowSize limit = new RowSize(Math.max(limits.leaves(), before.leaves().size()), Long.MAX_VALUE);
+        if (!ElementPlace.spills(LargeCollections.hasHead(before), wanted, limit)) {
+            return null;
+        }
         KeyWrite write = begin(key, before, origin);
         if (update.isRenewal()) {
             renew(write, before.liveAt(origin.nowMillis), update.expiresMillis());
         } else {
             for (Step step : update.steps()) {
                 Kind kind = step.kind();
-                boolean isLarge = kind != null
-                        && (isFull || !LargeCollections.heads(before, kind).isEmpty());
-                if (kind != null && isLarge) {
+                boolean isLarge =
+                        kind != null && !LargeCollections.heads(before, kind).isEmpty();
+                if (kind != null && ElementPlace.spills(isLarge, wanted, limit)) {
                     route(write, before, step, kind, update.expiresMillis());
                 } else {
                     write.inline().apply(step, update.expiresMillis());
@@ -84,10 +104,13 @@ public final class LargeUpdates {
         boolean isInline = before.leaves().stream().anyMatch(leaf -> leaf.path().startsWith(path));
         boolean replaces =
                 !(step.change() instanceof TypeChange.Increase || step.change() instanceof TypeChange.PutBeside);
-        if (isInline) {
+        ElementPlace place = ElementPlace.of(true, isInline, replaces);
+        if (place != ElementPlace.ROW) {
             write.inline().apply(step, expiresMillis);
         }
-        if (!isInline || (write.hasRow(kind, name) && replaces)) {
+        // Asked in any case, because it makes the write renew the head.
+        boolean hasRow = write.hasRow(kind, name);
+        if (place == ElementPlace.ROW || (place == ElementPlace.BOTH && hasRow)) {
             write.element(kind, name).apply(step, expiresMillis);
         }
     }

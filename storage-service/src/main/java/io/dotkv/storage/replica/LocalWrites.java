@@ -153,25 +153,12 @@ public final class LocalWrites {
     public @Nullable StampedWrite mutateLarge(Key key, Mutation<DotSet> mutation, LargeUpdates.Origin origin)
             throws DamagedRowException, ImpossibleChangeException {
         Row before = rows.row(key);
-        boolean hasHead = LargeCollections.hasHead(before);
         Delta delta = switch (mutation) {
-            case Mutation.Replace<DotSet> _ -> hasHead ? large.delete(key, before, origin) : null;
-            case Mutation.Typed<DotSet>(Update update) -> {
-                boolean isFull = overflows(key, before, update, origin) && large.maySpill(key, update);
-                yield hasHead || isFull ? large.update(key, before, update, isFull, origin) : null;
-            }
+            case Mutation.Replace<DotSet> _ ->
+                LargeCollections.hasHead(before) ? large.delete(key, before, origin) : null;
+            case Mutation.Typed<DotSet>(Update update) -> large.update(key, before, update, origin);
         };
         return delta == null ? null : StampedWrite.of(delta, before.liveAt(origin.nowMillis()), rows.row(key));
-    }
-
-    private boolean overflows(Key key, Row before, Update update, LargeUpdates.Origin origin)
-            throws ImpossibleChangeException {
-        if (before.leaves().size() + update.steps().size() <= limits.leaves() || update.isRenewal()) {
-            return false;
-        }
-        Draft draft = update.draft(
-                key, before.fill(rows.clock()), rows.next(origin.own()), origin.time(), origin.nowMillis());
-        return draft.leaves().size() > Math.max(limits.leaves(), before.leaves().size());
     }
 
     private StampedWrite join(Delta write, Row before, HybridTime time, @Nullable WriteId name) {

@@ -27,7 +27,8 @@ public record ElementRows(Key owner, Kind kind) {
     public static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("e"));
 
     private static final int OWNER_AT = PREFIX.length() + Short.BYTES;
-    private static final List<Kind> KINDS = List.of(Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST);
+    private static final List<Kind> KINDS =
+            Arrays.stream(Kind.values()).filter(kind -> kind != Kind.STRING).toList();
 
     /** The kinds that have elements. A stored kind is its index here. */
     public static List<Kind> kinds() {

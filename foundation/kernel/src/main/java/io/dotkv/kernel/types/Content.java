@@ -174,7 +174,7 @@ public record Content(
 
         void add(LeafPath path, Leaf leaf) throws MalformedException {
             DataType type = path.place().type();
-            boolean isOrdered = type == DataType.SORTED_SET || type == DataType.LIST;
+            boolean isOrdered = type.isOrdered();
             if (isOrdered && !path.place().fields().isEmpty()) {
                 throw new MalformedException("a sorted set or a list inside a map");
             }

@@ -1,5 +1,6 @@
 package io.dotkv.kernel.types;
 
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 
 /** The type of a place inside a key. The type is a part of the place, so that places of different types never meet. */
@@ -39,6 +40,12 @@ public enum DataType {
     /** Whether its leaves are of one element or field each. */
     boolean hasElements() {
         return this == ADD_WINS_SET || this == REMOVE_WINS_SET || this == MAP;
+    }
+
+    /** Whether its leaves are the elements of an ordered kind, which only commands change. */
+    boolean isOrdered() {
+        Kind kind = ElementLeaves.kindOf(code);
+        return kind != null && kind.isOrdered();
     }
 
     static DataType ofCode(int code) throws MalformedException {

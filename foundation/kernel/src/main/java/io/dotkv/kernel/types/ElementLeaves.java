@@ -14,6 +14,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -39,17 +40,20 @@ public final class ElementLeaves {
     private static final int MAX_SHARE_BYTES = 1_024;
     private static final int MAX_SHARE_SCALE = 1_100;
 
+    private static final @Nullable Kind[] BY_CODE = new Kind[1 << Byte.SIZE];
+
+    static {
+        ElementRows.kinds().forEach(kind -> BY_CODE[kind.pathCode()] = kind);
+    }
+
     private ElementLeaves() {}
 
     /** The type of the leaves of a kind that has elements. */
     public static DataType typeOf(Kind kind) {
-        return switch (kind) {
-            case STRING -> DataType.REGISTER;
-            case SET -> DataType.ADD_WINS_SET;
-            case HASH -> DataType.MAP;
-            case SORTED_SET -> DataType.SORTED_SET;
-            case LIST -> DataType.LIST;
-        };
+        return Arrays.stream(DataType.values())
+                .filter(type -> type.code() == kind.pathCode())
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The kind that a leaf is a part of; null for heads, flags, remove-wins sets and last-write registers of keys. */
@@ -58,25 +62,29 @@ public final class ElementLeaves {
         return path.length == 0 || path[0] == SHARE ? Kind.STRING : kindOf(path[0]);
     }
 
+    /** The kind that the leaves of a type are a part of, if any. */
+    public static @Nullable Kind kindOf(DataType type) {
+        return type == DataType.REGISTER || type == DataType.COUNTER ? Kind.STRING : kindOf(type.code());
+    }
+
     static @Nullable Kind kindOf(int code) {
-        for (Kind kind : ElementRows.kinds()) {
-            if (typeOf(kind).code() == code) {
-                return kind;
-            }
-        }
-        return null;
+        return BY_CODE[code & 0xff];
     }
 
     /** What the paths of all leaves of an element begin with. */
     public static Bytes pathOf(Kind kind, Bytes name) {
         ByteWriter writer = new ByteWriter(name.length() + 4);
-        writer.writeByte(typeOf(kind).code());
+        writer.writeByte(kind.pathCode());
         writer.writeBytes(name);
         return Bytes.wrap(writer.toByteArray());
     }
 
+    private static boolean isOnlyName(Kind kind) {
+        return !kind.isOrdered() && !kind.hasValues();
+    }
+
     static Bytes valuePath(Kind kind, Bytes name) {
-        return kind == Kind.SET ? pathOf(kind, name) : pathOf(kind, name).concat(Bytes.wrap(new byte[] {VALUE}));
+        return isOnlyName(kind) ? pathOf(kind, name) : pathOf(kind, name).concat(Bytes.wrap(new byte[] {VALUE}));
     }
 
     static Bytes sharePath(Kind kind, Bytes name) {
@@ -108,14 +116,14 @@ public final class ElementLeaves {
     /** The element with these leaves, of which there is at least one. */
     public static Element element(Kind kind, List<Leaf> leaves) {
         Bytes name = nameOf(leaves.getFirst());
-        if (kind == Kind.SET) {
+        if (isOnlyName(kind)) {
             return Element.member(name);
         }
         Parts parts = Parts.of(leaves, pathOf(kind, name).length());
-        return switch (kind) {
-            case SORTED_SET -> Element.scored(name, parts.score());
-            case LIST -> item(name, parts.value());
-            case STRING, SET, HASH -> Element.field(name, parts.string());
+        return switch (kind.order()) {
+            case SCORE -> Element.scored(name, parts.score());
+            case POSITION -> item(name, parts.value());
+            case NONE -> Element.field(name, parts.string());
         };
     }
 
@@ -137,9 +145,14 @@ public final class ElementLeaves {
     }
 
     static Bytes payloadOf(Kind kind, Element element) {
-        if (kind != Kind.LIST) {
-            return kind == Kind.SORTED_SET ? element.rank() : element.value();
-        }
+        return switch (kind.order()) {
+            case NONE -> element.value();
+            case SCORE -> element.rank();
+            case POSITION -> payloadOfItem(element);
+        };
+    }
+
+    private static Bytes payloadOfItem(Element element) {
         ByteWriter writer = new ByteWriter((int) element.sizeBytes());
         writer.writeBytes(element.rank());
         writer.writeRaw(element.value().array());

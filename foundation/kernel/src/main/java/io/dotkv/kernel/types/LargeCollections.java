@@ -40,7 +40,7 @@ public final class LargeCollections {
     private LargeCollections() {}
 
     static Bytes headPath(Kind kind) {
-        return Bytes.wrap(new byte[] {HEAD, (byte) ElementLeaves.typeOf(kind).code()});
+        return Bytes.wrap(new byte[] {HEAD, (byte) kind.pathCode()});
     }
 
     /** The kind of which a leaf is a head; null for any other leaf. */

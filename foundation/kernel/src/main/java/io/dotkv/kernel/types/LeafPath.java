@@ -29,7 +29,7 @@ record LeafPath(Place place, Bytes element) {
             fields.add(readName(reader));
             type = DataType.ofCode(reader.readByte());
         }
-        if (type == DataType.SORTED_SET || type == DataType.LIST) {
+        if (type.isOrdered()) {
             Bytes name = readName(reader);
             reader.readByte();
             reader.expectEnd();

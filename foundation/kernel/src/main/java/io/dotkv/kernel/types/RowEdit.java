@@ -89,7 +89,7 @@ public final class RowEdit {
         Bytes path = ElementLeaves.sharePath(kind, change.result().name());
         BigInteger whole = change.amount().toBigInteger();
         add(expiresMillis, draft -> {
-            if (kind == Kind.SORTED_SET) {
+            if (kind.hasScores()) {
                 addToScore(draft, path, change.amount());
             } else if (whole.bitLength() >= Long.SIZE || !increase(draft, path, whole.longValue())) {
                 put(draft, kind, change.result());
@@ -170,7 +170,7 @@ public final class RowEdit {
         draft.write(
                 ElementLeaves.valuePath(kind, element.name()),
                 ElementLeaves.payloadOf(kind, element),
-                kind == Kind.SET || kind == Kind.LIST ? ExactContext.shown(leaves) : ExactContext.seen(leaves));
+                kind.hasIncrements() ? ExactContext.seen(leaves) : ExactContext.shown(leaves));
     }
 
     private boolean increase(Draft draft, Bytes path, long amount) {

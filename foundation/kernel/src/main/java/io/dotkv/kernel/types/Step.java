@@ -30,7 +30,7 @@ public record Step(Place place, TypeChange change) {
             case TypeChange.Add add -> type == DataType.ADD_WINS_SET || type == DataType.REMOVE_WINS_SET;
             case TypeChange.Remove remove -> type.hasElements();
             case TypeChange.Switch flag -> type == DataType.ENABLE_WINS_FLAG || type == DataType.DISABLE_WINS_FLAG;
-            case TypeChange.Clear clear -> type != DataType.SORTED_SET && type != DataType.LIST;
+            case TypeChange.Clear clear -> !type.isOrdered();
             case TypeChange.Renew renew -> type == DataType.REGISTER;
             case TypeChange.Restore restore -> type == DataType.REGISTER;
         };

@@ -7,6 +7,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.DataType;
+import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Requester;
@@ -168,15 +169,10 @@ record KeyListing(Session session, int database, Bytes prefix) {
             kinds.add(Kind.STRING);
         }
         for (DataType type : entry.types()) {
-            kinds.addAll(
-                    switch (type) {
-                        case REGISTER, COUNTER -> Set.of(Kind.STRING);
-                        case ADD_WINS_SET -> Set.of(Kind.SET);
-                        case MAP -> Set.of(Kind.HASH);
-                        case SORTED_SET -> Set.of(Kind.SORTED_SET);
-                        case LIST -> Set.of(Kind.LIST);
-                        case LAST_WRITE, REMOVE_WINS_SET, ENABLE_WINS_FLAG, DISABLE_WINS_FLAG -> Set.<Kind>of();
-                    });
+            Kind kind = ElementLeaves.kindOf(type);
+            if (kind != null) {
+                kinds.add(kind);
+            }
         }
         return kinds;
     }
