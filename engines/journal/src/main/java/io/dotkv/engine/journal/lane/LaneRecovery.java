@@ -1,6 +1,7 @@
 package io.dotkv.engine.journal.lane;
 
 import io.dotkv.engine.journal.disk.Disk;
+import io.dotkv.engine.journal.disk.DiskFile;
 import io.dotkv.engine.journal.table.EncodedBatch;
 import io.dotkv.engine.journal.wal.FileJournal;
 import io.dotkv.kernel.PartitionId;
@@ -87,13 +88,31 @@ final class LaneRecovery {
             return true;
         }
         if (!damaged.isEmpty()) {
-            // The frames behind the damage may be all that is left of some writes.
-            LOG.warn("A damaged journal is replaced; {}.", behind.keepCopy(CopyReason.DAMAGED));
+            LOG.warn("A damaged journal is replaced; {}.", keepCopy(count));
         }
         if (count > 0) {
             end(damaged);
         }
         return false;
+    }
+
+    /**
+     * The frames behind the damage may be all that is left of some writes. But a copy must not take the room that the
+     * start needs: the replayed rows go to the engine behind, and can be as large as the journals.
+     */
+    private String keepCopy(int count) throws IOException {
+        long journalBytes = 0;
+        for (int number = 0; number < count; number++) {
+            Disk folder = folderOf(number);
+            for (String name : folder.list()) {
+                try (DiskFile file = folder.open(name)) {
+                    journalBytes += file.size();
+                }
+            }
+        }
+        return ports.disk().freeBytes() < 2 * journalBytes + budget.usualTableBytes()
+                ? "no copy is kept, because the disk has too little room"
+                : behind.keepCopy(CopyReason.DAMAGED);
     }
 
     /** Returns what is wrong with the journal. */

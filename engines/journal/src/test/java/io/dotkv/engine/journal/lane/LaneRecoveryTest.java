@@ -117,6 +117,18 @@ class LaneRecoveryTest {
         assertThat(rig.copies.getFirst()).containsAll(segments);
     }
 
+    @Test
+    void aDiskWithoutRoomForACopyOfADamagedJournalStillOpens() {
+        damage(rig);
+        rig.disk.limitTo(rig.disk.usedBytes() * 3 / 2);
+
+        Engine engine = rig.open(2, MEMORY);
+
+        assertThat(rig.copies).isEmpty();
+        assertThat(rows(engine)).containsExactly(10, 4, 10, 4);
+        assertThat(withoutVote(engine)).containsExactly(1, 3);
+    }
+
     private List<String> segmentsOf(int lane) {
         return rig.disk.paths().stream()
                 .filter(path -> path.matches("journal/" + lane + "/.*journal"))
