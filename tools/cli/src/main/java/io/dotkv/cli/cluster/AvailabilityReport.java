@@ -55,9 +55,11 @@ record AvailabilityReport(Availability cluster) {
             return "the only copy of the data is on this one node.";
         }
         if (!cluster.isWhole()) {
-            return cluster.up().size() < cluster.wantedReplicas()
-                    ? "more are added when there are enough nodes."
-                    : "see with \"dotkv cluster moves\" whether moves are paused or waiting.";
+            // Members that hold no replica yet are not among those that are up.
+            return (cluster.up().size() < cluster.wantedReplicas()
+                            ? "more are added when there are enough nodes. If there are, "
+                            : "")
+                    + "see with \"dotkv cluster moves\" whether moves are paused or waiting.";
         }
         return cluster.replicas() == 1 ? "one lost disk would lose data." : "the cluster is whole.";
     }

@@ -82,4 +82,17 @@ class AvailabilityTest {
         assertThat(availability.serves()).isEqualTo(!met.isEmpty());
         assertThat(availability.isWhole()).isEqualTo(met.equals("WHOLE"));
     }
+
+    @ParameterizedTest
+    @CsvSource({"n2, 'more are added when there are enough nodes. If there are, see'", "n3, see"})
+    void missingReplicasPointToTheMovesAlsoIfAMemberHoldsNothingYet(String holder, String advice) {
+        VotingStatus votes = new VotingStatus(OptionalInt.of(1), 0, false);
+        Availability availability = Availability.of(
+                List.of(List.of("n1", "n2"), List.of("n1", holder)),
+                Map.of("n1", votes, "n2", votes, "n3", votes),
+                Set.of(),
+                3);
+        assertThat(new AvailabilityReport(availability).verdict())
+                .contains("2 of 3 replicas: " + advice + " with \"dotkv cluster moves\"");
+    }
 }
