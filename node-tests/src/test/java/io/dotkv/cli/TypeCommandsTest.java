@@ -89,6 +89,12 @@ class TypeCommandsTest extends RealNodeTest {
     }
 
     @Test
+    void aGetOfADataTypeAdvisesAReadThatCanBePasted() {
+        expect(0, "update", "page views", "counter", "add");
+        assertThat(expect(1, "get", "page views").err()).contains("dotkv read 'page views'");
+    }
+
+    @Test
     void aKeyThatHasNothingEndsWithOne() {
         assertThat(expect(1, "read nothing").err()).contains("nothing has nothing");
     }

@@ -8,6 +8,7 @@ import io.dotkv.http.DescribedApi.Answer;
 import io.dotkv.http.route.ApiRoute;
 import io.dotkv.launcher.node.SharedNode;
 import java.io.IOException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -198,6 +199,14 @@ class HttpJsonTest {
         assertThat(answer.text()).contains("flag/k");
         assertThat(answer.text().contains("the value")).isEqualTo(hasValue);
         assertThat(api.call("GET /v1/keys?keysOnly=perhaps").text()).contains("must be true or false");
+    }
+
+    @Test
+    void theServerOfTheDocumentKeepsThePathOfAProxy() {
+        JsonObject server = api.document().getAsJsonArray("servers").get(0).getAsJsonObject();
+        assertThat(URI.create("https://proxy/dotkv/openapi.json")
+                        .resolve(server.get("url").getAsString()))
+                .hasToString("https://proxy/dotkv/");
     }
 
     @Test

@@ -114,7 +114,7 @@ final class ClusterMetrics {
         return partitions(view, placement -> !IntStream.of(placement.holders()).allMatch(living::get));
     }
 
-    private static int underReplicated(ClusterView view) {
+    static int underReplicated(ClusterView view) {
         int possible = state(view).map(ClusterState::possibleReplicas).orElse(0);
         return partitions(view, placement -> placement.readers().length < possible);
     }
