@@ -62,6 +62,7 @@ public final class Verbs {
     public static final Verb HINCRBY = named("hincrby");
     public static final Verb HMGET = named("hmget");
     public static final Verb HSET = named("hset");
+    public static final Verb INCRBY = named("incrby");
     public static final Verb LPUSH = named("lpush");
     public static final Verb PERSIST = named("persist");
     public static final Verb PEXPIREAT = named("pexpireat");

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,10 +94,26 @@ final class ContentChanges {
         }
     }
 
+    /**
+     * Whether increments of Redis could make the difference of the counters wrong. A read hides them in the value, and
+     * a write of the value removes them. A counter that is shown beside a value has none.
+     */
+    private static boolean mayHaveIncrements(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
+        Predicate<Content<Bytes>> hasValue =
+                content -> content.has(DataType.REGISTER) || (!path.isEmpty() && content.has(DataType.LAST_WRITE));
+        return present.has(DataType.COUNTER)
+                ? !hasValue.test(present) && hasValue.test(wanted)
+                : hasValue.test(present);
+    }
+
     private void counter(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
         if (wanted.has(DataType.COUNTER)) {
             expiring(DataType.COUNTER, Optional.empty());
-            long before = present.counter();
+            boolean startsAnew = mayHaveIncrements(path, present, wanted);
+            if (startsAnew) {
+                change(path, 0, place -> place.counter().reset());
+            }
+            long before = startsAnew ? 0 : present.counter();
             long after = wanted.counter();
             // Of numbers with unequal signs the difference may have more than 64 bits.
             boolean overflows = ((after ^ before) & (after ^ (after - before))) < 0;
@@ -105,7 +122,7 @@ final class ContentChanges {
                 cut();
             }
             long difference = overflows ? after : after - before;
-            if (difference != 0 || !present.has(DataType.COUNTER)) {
+            if (difference != 0 || startsAnew || !present.has(DataType.COUNTER)) {
                 change(path, 0, place -> place.counter().add(difference));
             }
         } else if (!path.isEmpty() && present.has(DataType.COUNTER)) {
@@ -142,7 +159,9 @@ final class ContentChanges {
 
     /** The register of the key itself is its plain values, which are put. */
     private void registers(List<String> path, Content<Bytes> present, Content<Bytes> wanted) {
-        if (wanted.lastWrite().isPresent() && !wanted.lastWrite().equals(present.lastWrite())) {
+        // The reset of a counter takes its increments out of the value that was read.
+        boolean isReset = wanted.has(DataType.COUNTER) && mayHaveIncrements(path, present, wanted);
+        if (wanted.lastWrite().isPresent() && (isReset || !wanted.lastWrite().equals(present.lastWrite()))) {
             expiring(DataType.LAST_WRITE, Optional.empty());
             Bytes value = wanted.lastWrite().get();
             change(path, value.size(), place -> place.lastWrite().put(value));

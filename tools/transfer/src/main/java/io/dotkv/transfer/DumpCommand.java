@@ -144,7 +144,7 @@ public final class DumpCommand extends ConsoleCommand {
                 }
                 for (DumpEntry entry : page) {
                     entries++;
-                    write(entry, large);
+                    write(format == FileFormat.JSONL ? entry : entry.withNumberAsValue(), large);
                 }
             }
             console.out().flush();
@@ -167,7 +167,7 @@ public final class DumpCommand extends ConsoleCommand {
         return PageCursor.of(
                 Scan.prefix(prefix.text()).withPageSize(pageSize).withoutLargeCollections(),
                 Scan::after,
-                scan -> IncrementedKeys.asValues(keys, keys.contentPage(scan)));
+                scan -> IncrementedKeys.marked(keys, keys.contentPage(scan)));
     }
 
     private LocalScan localScan(DotKv db) {

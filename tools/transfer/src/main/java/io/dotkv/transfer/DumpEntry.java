@@ -8,6 +8,7 @@ import io.dotkv.client.data.StrictEntry;
 import io.dotkv.kernel.Key;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,9 @@ import java.util.Set;
  *
  * @param content never empty; its register has the plain values
  * @param part present if the content is some elements of a large collection
+ * @param isIncremented whether the content is only a counter that is also the plain value, as after {@code INCR}
  */
-public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) {
+public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, boolean isIncremented) {
 
     /**
      * Where some elements stand in their collection.
@@ -32,6 +34,31 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) 
 
     public DumpEntry(Bytes key, Content<Bytes> content) {
         this(key, content, Optional.empty());
+    }
+
+    public DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) {
+        this(key, content, part, false);
+    }
+
+    boolean isOnlyCounter() {
+        return content.types().equals(Set.of(DataType.COUNTER));
+    }
+
+    /** The same with its counter as the plain value. */
+    DumpEntry incremented() {
+        return new DumpEntry(key, content, part, true);
+    }
+
+    Optional<Instant> expiryOfCounter() {
+        return content.expiries().stream()
+                .filter(expiry -> expiry.type() == DataType.COUNTER)
+                .map(Content.Expiry::expiresAt)
+                .max(Comparator.naturalOrder());
+    }
+
+    /** The same for a format that has only plain values: an incremented number is one. */
+    DumpEntry withNumberAsValue() {
+        return isIncremented ? plain(key, Bytes.of(Long.toString(content.counter())), expiryOfCounter()) : this;
     }
 
     /** The number of elements of its collections. */
@@ -57,7 +84,7 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) 
                         .map(ttl -> Instant.now().truncatedTo(ChronoUnit.MILLIS).plus(ttl)));
     }
 
-    static DumpEntry plain(Bytes key, Bytes value, Optional<Instant> expiresAt) {
+    private static DumpEntry plain(Bytes key, Bytes value, Optional<Instant> expiresAt) {
         List<Content.Expiry<Bytes>> expiry = expiresAt.stream()
                 .map(time -> new Content.Expiry<Bytes>(DataType.REGISTER, Optional.empty(), 0, time))
                 .toList();
@@ -125,7 +152,7 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part) 
 
     /** The same with the newest value alone of each register. */
     public DumpEntry newest() {
-        return new DumpEntry(key, newest(content), part);
+        return new DumpEntry(key, newest(content), part, isIncremented);
     }
 
     private static Content<Bytes> newest(Content<Bytes> content) {

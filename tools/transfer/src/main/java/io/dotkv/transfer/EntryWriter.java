@@ -9,6 +9,7 @@ import io.dotkv.client.collections.AsyncCollectionKeys;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.Content;
+import io.dotkv.client.data.DataType;
 import io.dotkv.client.keys.AsyncKeys;
 import io.dotkv.client.keys.PutOptions;
 import io.dotkv.client.strict.AsyncStrict;
@@ -21,12 +22,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the calls by which one entry is loaded, one after the other. The client routes and retries each of them.
@@ -38,6 +41,9 @@ import java.util.stream.IntStream;
 final class EntryWriter {
     /** A write that fails after so long has run out of time, and was not refused. */
     private static final Duration LONG_TRY = Duration.ofSeconds(30);
+
+    /** The types that a key with a number can have. */
+    private static final Set<DataType> NUMBER = Set.of(DataType.REGISTER, DataType.COUNTER);
 
     private final Duration patience;
     private final AsyncKeys<Bytes, Bytes> keys;
@@ -68,8 +74,32 @@ final class EntryWriter {
             return parts.write(entry, entry.part().get());
         }
         return entry.hasTypes()
-                ? types.readPage(entry.key(), Optional.empty()).thenCompose(present -> change(entry, present.content()))
+                ? types.readPage(entry.key(), Optional.empty())
+                        .thenCompose(present -> writeTypes(entry, present.content()))
                 : putValues(entry);
+    }
+
+    private CompletionStage<?> writeTypes(DumpEntry entry, Content<Bytes> present) {
+        return entry.isIncremented() && NUMBER.containsAll(present.types()) ? increment(entry) : change(entry, present);
+    }
+
+    /** Only an increment makes a counter that is also the plain value. A node that refuses it gets the counter. */
+    private CompletionStage<?> increment(DumpEntry entry) {
+        Bytes key = entry.key();
+        List<Supplier<CompletionStage<?>>> calls = new ArrayList<>();
+        calls.add(() -> collections.delete(key));
+        calls.add(() -> collections
+                .increment(key, entry.content().counter())
+                .exceptionallyCompose(thrown -> causeOf(thrown) instanceof RefusedException
+                        ? change(entry, Content.empty())
+                                .thenApply(_ -> entry.content().counter())
+                        : CompletableFuture.failedFuture(thrown)));
+        entry.expiryOfCounter().ifPresent(time -> calls.add(() -> collections.expire(key, time)));
+        return inOrder(calls, Supplier::get);
+    }
+
+    private static @Nullable Throwable causeOf(Throwable thrown) {
+        return thrown instanceof CompletionException ? thrown.getCause() : thrown;
     }
 
     /** The collections API goes first: it refuses a key that has only other types. */
@@ -165,7 +195,7 @@ final class EntryWriter {
             return write;
         }
         return write.exceptionallyCompose(thrown -> {
-            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            Throwable cause = causeOf(thrown);
             return CompletableFuture.failedFuture(
                     cause instanceof NotAppliedException failure && !(failure instanceof RefusedException)
                             ? new UnknownOutcomeException(

@@ -33,15 +33,17 @@ final class JsonEntry {
 
     private @Nullable Long offset;
     private @Nullable Instant expiresAt;
+    private @Nullable Boolean isIncremented;
 
     private JsonEntry() {}
 
     static String write(DumpEntry entry) {
         Fields line = new Fields().bytes("key", "rawKey", entry.key());
         entry.part().ifPresent(part -> line.with("offset", part.offset()).with("expiresAt", part.expiresAt()));
-        return Json.of(entry.onlyValue()
+        Fields whole = entry.onlyValue()
                 .map(value -> line.bytes("value", "rawValue", value))
-                .orElseGet(() -> line.with("content", ContentJson.DUMP.fields(entry.content()))));
+                .orElseGet(() -> line.with("content", ContentJson.DUMP.fields(entry.content())));
+        return Json.of(entry.isIncremented() ? whole.with("incremented", true) : whole);
     }
 
     static DumpEntry read(String line) throws BadLine {
@@ -73,10 +75,11 @@ final class JsonEntry {
                     offset = once("offset", offset, ContentParser.number(JsonParser.parseReader(reader), "offset"));
                 case "expiresAt", "expires_at" ->
                     expiresAt = once("expiresAt", expiresAt, ContentParser.time(JsonParser.parseReader(reader)));
+                case "incremented" -> isIncremented = once(name, isIncremented, flag(name, reader));
                 default ->
-                    throw new BadLine(
-                            "it has \"" + name
-                                    + "\"; only key, rawKey, value, rawValue and content may stand in it, and offset and expiresAt with elements");
+                    throw new BadLine("it has \"" + name
+                            + "\"; only key, rawKey, value, rawValue and content may stand in it, and offset and expiresAt with elements,"
+                            + " and incremented with a counter");
             }
         }
         reader.endObject();
@@ -95,6 +98,12 @@ final class JsonEntry {
         }
         DumpEntry entry =
                 value == null ? new DumpEntry(key, Objects.requireNonNull(content)) : DumpEntry.plain(key, value);
+        if (Boolean.TRUE.equals(isIncremented)) {
+            if (!entry.isOnlyCounter()) {
+                throw new BadLine("incremented is for a content that has a counter and nothing else");
+            }
+            entry = entry.incremented();
+        }
         return offset == null && expiresAt == null ? entry : part(entry);
     }
 
@@ -122,6 +131,13 @@ final class JsonEntry {
             throw new BadLine("it has its " + what + " twice");
         }
         return now;
+    }
+
+    private static boolean flag(String name, JsonReader reader) throws IOException, BadLine {
+        if (reader.peek() != JsonToken.BOOLEAN) {
+            throw new BadLine("its " + name + " is not true or false");
+        }
+        return reader.nextBoolean();
     }
 
     private static String text(String name, JsonReader reader) throws IOException, BadLine {

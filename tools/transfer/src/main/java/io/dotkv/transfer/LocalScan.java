@@ -16,12 +16,12 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
-import io.dotkv.kernel.types.PlainValue;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +50,8 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
                     return kind == null || LargeCollections.heads(row, kind).isEmpty();
                 })
                 .toList();
-        return new DumpEntry(stored.key(), content(stored.key(), PlainValue.summed(small)));
+        DumpEntry entry = new DumpEntry(stored.key(), content(stored.key(), small));
+        return entry.isOnlyCounter() && small.stream().anyMatch(PlainLeaves::isIncrement) ? entry.incremented() : entry;
     }
 
     /** The stored rows with another prefix, which can be reserved. */

@@ -8,6 +8,8 @@ import io.dotkv.client.internal.Stages;
 import io.dotkv.client.internal.Times;
 import io.dotkv.proto.collection.v1.DescribeResponse;
 import io.dotkv.proto.collection.v1.ExpireRequest;
+import io.dotkv.proto.collection.v1.IncrementRequest;
+import io.dotkv.proto.collection.v1.IncrementResponse;
 import io.dotkv.proto.collection.v1.Kind;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,6 +70,13 @@ public final class AsyncCollectionKeys<K, V> {
     /** As {@link CollectionKeys#list}. */
     public AsyncStoredList<V> list(K key) {
         return new AsyncStoredList<>(calls(key), settings.values());
+    }
+
+    /** As {@link CollectionKeys#increment}. */
+    public CompletionStage<Long> increment(K key, long amount) {
+        return Stages.map(
+                calls(key).increment(IncrementRequest.newBuilder().setAddToPlainValue(amount)),
+                IncrementResponse::getValue);
     }
 
     /** As {@link CollectionKeys#describe}. */

@@ -71,7 +71,11 @@ record CollectionCalls(
     }
 
     CompletableFuture<IncrementResponse> increment(ByteString member, IncrementRequest.Builder amount) {
-        amount.setRawKey(key).setRawMember(member).setConsistency(level);
+        return increment(amount.setRawMember(member));
+    }
+
+    CompletableFuture<IncrementResponse> increment(IncrementRequest.Builder amount) {
+        amount.setRawKey(key).setConsistency(level);
         return write(
                 CollectionServiceGrpc.getIncrementMethod(),
                 id -> amount.setRequestId(id).build());

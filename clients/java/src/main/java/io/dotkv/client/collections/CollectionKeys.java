@@ -82,6 +82,11 @@ public final class CollectionKeys<K, V> {
         return new StoredList<>(async.list(key));
     }
 
+    /** Adds to the plain value of a key, as {@code INCRBY} of Redis does, and returns the sum. No value counts as 0. */
+    public long increment(K key, long amount) {
+        return Blocking.await(async.increment(key, amount));
+    }
+
     /** The kind, size and expiry of what a key holds; empty if it holds nothing. */
     public Optional<CollectionInfo> describe(K key) {
         return Blocking.await(async.describe(key));

@@ -91,6 +91,9 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
     }
 
     Decoded<?, IncrementResponse> increment(IncrementRequest increment, CollectionRequest request) {
+        if (increment.hasAddToPlainValue()) {
+            return incrementPlainValue(increment, request);
+        }
         Kind kind = increment.hasAddToScore() ? Kind.SORTED_SET : Kind.HASH;
         Bytes member = request.check.value("member", AlgebraCodec.encode(request.member()), maxMemberBytes(kind));
         IncrementResponse.Builder response = IncrementResponse.newBuilder().setRequestId(request.id());
@@ -107,6 +110,20 @@ record CollectionWrites(int maxValueBytes, Clock clock) {
                 Verbs.HINCRBY,
                 List.of(member, Argument.of(increment.getAddToValue())),
                 reply -> response.setValue(ElementCodec.integer(reply)).build());
+    }
+
+    private static Decoded<?, IncrementResponse> incrementPlainValue(
+            IncrementRequest increment, CollectionRequest request) {
+        if (increment.hasMember() || increment.hasRawMember()) {
+            request.check.wrong("member", "does not apply to a plain value");
+        }
+        return request.run(
+                Verbs.INCRBY,
+                List.of(Argument.of(increment.getAddToPlainValue())),
+                reply -> IncrementResponse.newBuilder()
+                        .setValue(ElementCodec.integer(reply))
+                        .setRequestId(request.id())
+                        .build());
     }
 
     Decoded<?, PopResponse> pop(PopRequest pop, CollectionRequest request) {
