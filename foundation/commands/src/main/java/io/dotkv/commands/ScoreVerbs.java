@@ -146,10 +146,11 @@ final class ScoreVerbs {
                 !options.contains(AddOption.NX) || !options.contains(AddOption.XX),
                 "ERR XX and NX options at the same time are not compatible");
         CommandException.unless(
-                Stream.of(AddOption.GT, AddOption.LT, AddOption.NX)
-                                .filter(options::contains)
-                                .count()
-                        <= 1,
+                options.size() <= 1
+                        || Stream.of(AddOption.GT, AddOption.LT, AddOption.NX)
+                                        .filter(options::contains)
+                                        .count()
+                                <= 1,
                 "ERR GT, LT, and/or NX options at the same time are not compatible");
         CommandException.unless(
                 !options.contains(AddOption.INCR) || words == 2,

@@ -91,7 +91,11 @@ public record Row(List<Leaf> leaves, DotSet context) {
                     ? DotSet.EMPTY
                     : DotSet.of(ascending.getFirst().dot());
         }
-        return DotSetBuilder.ofAscending(ascending.stream().map(Leaf::dot).toList());
+        List<Dot> dots = new ArrayList<>(ascending.size());
+        for (Leaf leaf : ascending) {
+            dots.add(leaf.dot());
+        }
+        return DotSetBuilder.ofAscending(dots);
     }
 
     /** The leaves, newest first. */

@@ -176,7 +176,7 @@ public final class CommandRunner {
 
     private @Nullable LargeCollection large(Key key, Kind kind, Attempt attempt) {
         ElementIndex index = ports.indexes().of(new ElementRows(key, kind));
-        if (LargeCollections.isPastDeadline(ports.row(index.control()), attempt.nowMillis)) {
+        if (LargeCollections.isPastDeadline(index.controlRow(ports), attempt.nowMillis)) {
             return null;
         }
         if (!index.isCounted()) {
@@ -246,8 +246,12 @@ public final class CommandRunner {
         }
 
         private boolean isGone() {
-            return ports.row(key).liveAt(attempt.nowMillis).leaves().stream()
-                    .allMatch(leaf -> ElementLeaves.kindOf(leaf) == null && LargeCollections.headOf(leaf) == null);
+            for (Leaf leaf : ports.row(key).liveAt(attempt.nowMillis).leaves()) {
+                if (ElementLeaves.kindOf(leaf) != null || LargeCollections.headOf(leaf) != null) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         /** The short path of a string that replaces a plain row. Null if the edit is none. */

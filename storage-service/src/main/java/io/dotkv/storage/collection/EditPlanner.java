@@ -15,7 +15,6 @@ import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.collection.ElementPlace.RowSize;
 import java.math.BigDecimal;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -102,12 +101,7 @@ final class EditPlanner {
 
     private void planElements(Kind kind) {
         List<Leaf> leaves = edit.clears() ? List.of() : state.live();
-        Set<Bytes> inline = new HashSet<>();
-        for (Leaf leaf : leaves) {
-            if (ElementLeaves.kindOf(leaf) == kind) {
-                inline.add(ElementLeaves.nameOf(leaf));
-            }
-        }
+        Set<Bytes> inline = changedAmong(leaves, kind);
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
         boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT);
         if (spills && !wasLarge) {
@@ -115,6 +109,7 @@ final class EditPlanner {
         }
         if (spills) {
             write.expire(kind, expiresMillis);
+            write.spareReads(kind, wasLarge ? state.collection(kind)::knownRow : _ -> null);
         }
         Set<Bytes> leaving = new HashSet<>();
         boolean removesLarge = false;
@@ -139,14 +134,30 @@ final class EditPlanner {
                         write.element(kind, name).remove(_ -> true);
                         removesLarge = true;
                     }
-                    leaving.add(name);
+                    if (inline.contains(name)) {
+                        leaving.add(name);
+                    }
                 }
             }
         }
-        if (removesLarge || !Collections.disjoint(leaving, inline)) {
+        if (removesLarge || !leaving.isEmpty()) {
             write.inline()
-                    .remove(leaf -> ElementLeaves.kindOf(leaf) == kind && leaving.contains(ElementLeaves.nameOf(leaf)));
+                    .remove(leaf -> !leaving.isEmpty()
+                            && ElementLeaves.kindOf(leaf) == kind
+                            && leaving.contains(ElementLeaves.nameOf(leaf)));
         }
+    }
+
+    /** The names of the changed elements that have one of these leaves. */
+    private Set<Bytes> changedAmong(List<Leaf> leaves, Kind kind) {
+        Set<Bytes> names = new HashSet<>();
+        for (Leaf leaf : leaves) {
+            Bytes name = ElementLeaves.kindOf(leaf) == kind ? ElementLeaves.nameOf(leaf) : null;
+            if (name != null && edit.elements().containsKey(name)) {
+                names.add(name);
+            }
+        }
+        return names;
     }
 
     /** Removals need no room, whatever the row holds. */

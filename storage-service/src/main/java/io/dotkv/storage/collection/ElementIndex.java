@@ -45,6 +45,8 @@ final class ElementIndex {
     /** Inline leaves whose elements are known to have no row as well. */
     private DotSet onlyInline = DotSet.EMPTY;
 
+    private @Nullable Row controlRow;
+
     ElementIndex(ElementRows keys, IndexHeader header, Engine engine, EngineKeys places, KnownGaps gaps) {
         this.keys = keys;
         this.control = keys.control();
@@ -62,6 +64,23 @@ final class ElementIndex {
 
     Key control() {
         return control;
+    }
+
+    /**
+     * Each command needs the control row. One with a residual context is not kept: batches strip that without notice.
+     */
+    Row controlRow(CollectionPorts ports) {
+        Row row = controlRow != null ? controlRow : ports.row(control);
+        controlRow = row.context().isEmpty() ? row : null;
+        return row;
+    }
+
+    void controlChanged() {
+        controlRow = null;
+    }
+
+    Key rowKey(Bytes digest) {
+        return new Key(control.bytes().concat(digest));
     }
 
     long size() {
@@ -111,7 +130,7 @@ final class ElementIndex {
 
     /** The leaves of an element row that no mark covers. */
     List<Leaf> undeleted(Row row) {
-        return header.cleared.isEmpty()
+        return header.cleared.isEmpty() || row.leaves().isEmpty()
                 ? row.leaves()
                 : row.leaves().stream()
                         .filter(leaf -> !header.cleared.contains(leaf.dot()))

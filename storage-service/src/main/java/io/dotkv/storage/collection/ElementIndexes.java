@@ -110,6 +110,7 @@ public final class ElementIndexes implements Staging.Listener {
         boolean wasEmpty = index.size() == 0;
         boolean wasIdle = index.isCounted() && index.sweptUpTo() == null;
         if (collection.isControl(key)) {
+            index.controlChanged();
             DotSet marks = LargeCollections.cleared(after);
             index.clear(marks, rows.clock());
             mark(due, index, !marks.isEmpty());

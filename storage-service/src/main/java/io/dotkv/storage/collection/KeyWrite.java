@@ -9,6 +9,7 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.Draft;
@@ -23,6 +24,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,7 @@ final class KeyWrite {
     private final Part main;
     private final EnumMap<Kind, Touched> touched = new EnumMap<>(Kind.class);
     private final LinkedHashMap<Key, Part> elements = new LinkedHashMap<>();
+    private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
 
     KeyWrite(CollectionPorts ports, Writer writer, Key key, Row row) {
@@ -68,6 +71,18 @@ final class KeyWrite {
     /** The changes of the row of the key. */
     RowEdit inline() {
         return main.edit;
+    }
+
+    /**
+     * Spares reads of element rows. None is read if the collection has no rows, not even one with only a context.
+     *
+     * @param alreadyRead gives a row that was read since anything was staged, or null
+     */
+    void spareReads(Kind kind, Function<Key, @Nullable Row> alreadyRead) {
+        boolean isNew = LargeCollections.heads(main.before, kind).isEmpty()
+                && touch(kind).index.isVacant()
+                && ports.rows().residualCount() == 0;
+        known = isNew ? _ -> Row.EMPTY : alreadyRead;
     }
 
     /** Deletes all large collections. The first change of the key's row must then cover all its leaves. */
@@ -104,14 +119,17 @@ final class KeyWrite {
         Part part = part(kind, name);
         DotSet cleared = collection.index.cleared();
         Predicate<Leaf> isDeleted = leaf -> collection.isCleared || cleared.contains(leaf.dot());
-        if (part.edit.isEmpty() && part.before.leaves().stream().anyMatch(isDeleted)) {
+        if (part.edit.isEmpty() && Iterables.any(part.before.leaves(), isDeleted::test)) {
             part.edit.remove(isDeleted);
         }
         return part.edit;
     }
 
     private Part part(Kind kind, Bytes name) {
-        return elements.computeIfAbsent(touch(kind).index.keys().element(name), this::read);
+        return elements.computeIfAbsent(touch(kind).index.rowKey(Element.digestOf(name)), key -> {
+            Row row = known.apply(key);
+            return row == null ? read(key) : new Part(key, row, new RowEdit());
+        });
     }
 
     private Part read(Key key) {
@@ -122,7 +140,7 @@ final class KeyWrite {
     private Touched touch(Kind kind) {
         return touched.computeIfAbsent(kind, _ -> {
             ElementIndex index = ports.indexes().of(new ElementRows(main.key, kind));
-            Touched collection = new Touched(index, read(index.control()));
+            Touched collection = new Touched(index, new Part(index.control(), index.controlRow(ports), new RowEdit()));
             List<Leaf> heads = LargeCollections.heads(main.before, kind);
             collection.isCleared = LargeCollections.isPastDeadline(collection.control.before, writer.nowMillis)
                     || (!heads.isEmpty() && heads.stream().allMatch(head -> head.isExpiredAt(writer.nowMillis)));

@@ -3,6 +3,7 @@ package io.dotkv.storage.collection;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
@@ -13,8 +14,10 @@ import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +25,16 @@ import org.jspecify.annotations.Nullable;
 /** The element rows of a collection, as one command reads them. Close it before anything is staged. */
 final class LargeCollection implements AutoCloseable {
 
+    /** Rows of so many bytes are kept for the write that follows the reads. */
+    private static final long KNOWN_BYTES = 4 << 20;
+
     private final CollectionPorts ports;
     private final ElementIndex index;
     private final Kind kind;
     private final long nowMillis;
     private final List<Overlay.Walk> walks = new ArrayList<>(0);
+    private final Map<Key, Row> known = new HashMap<>();
+    private long knownBytes;
 
     /** An element that is read only when it is asked for, with its place in a walk. */
     record Found(Bytes place, Supplier<Element> element) {}
@@ -44,7 +52,18 @@ final class LargeCollection implements AutoCloseable {
 
     /** The live leaves in the row of an element. */
     List<Leaf> leaves(Bytes name) {
-        return live(ports.row(index.keys().element(name)));
+        Key key = index.rowKey(Element.digestOf(name));
+        Row row = ports.row(key);
+        knownBytes += key.bytes().length() + row.weightBytes();
+        if (knownBytes <= KNOWN_BYTES) {
+            known.put(key, row);
+        }
+        return live(row);
+    }
+
+    @Nullable
+    Row knownRow(Key key) {
+        return known.get(key);
     }
 
     private List<Leaf> live(Row row) {
@@ -62,7 +81,7 @@ final class LargeCollection implements AutoCloseable {
                     Overlay.Entry entry = walk.next();
                     Bytes digest =
                             isListed ? index.listedIn(entry) : index.keys().digestIn(ElementIndex.keyOf(entry));
-                    List<Leaf> leaves = live(isListed ? ports.row(index.keys().withDigest(digest)) : rowOf(entry));
+                    List<Leaf> leaves = live(isListed ? ports.row(index.rowKey(digest)) : rowOf(entry));
                     if (!leaves.isEmpty() && !hidden.contains(digest)) {
                         return new Found(digest, () -> ElementLeaves.element(kind, leaves));
                     }
@@ -92,7 +111,7 @@ final class LargeCollection implements AutoCloseable {
                     Bytes.wrap(Arrays.copyOf(order.array(), Scores.BYTES)),
                     Bytes.EMPTY);
         }
-        List<Leaf> leaves = index.undeleted(ports.row(index.keys().withDigest(digest)));
+        List<Leaf> leaves = index.undeleted(ports.row(index.rowKey(digest)));
         if (leaves.isEmpty()) {
             throw new StaleIndexException(index);
         }

@@ -26,6 +26,11 @@ final class OrderIndex {
     private final Overlay entries;
     private final RankSamples samples = new RankSamples();
 
+    /** Whether the bounds in the header were taken from entries that are still there. These are only hints. */
+    private boolean isLowTight;
+
+    private boolean isHighTight;
+
     OrderIndex(byte[] prefix, IndexHeader header, KnownGaps gaps) {
         this.entries = new Overlay(gaps);
         this.prefix = Bytes.wrap(prefix);
@@ -36,16 +41,28 @@ final class OrderIndex {
         entries.put(keyOf(order), digest.array());
         samples.changed(order, 1);
         if (order.compareTo(header.low) < 0) {
-            header.low = cut(order, BOUND_BYTES);
+            lowest(order);
         }
         if (header.high != null && order.compareTo(header.high) >= 0) {
-            header.high = boundAbove(order);
+            highest(order);
         }
     }
 
     void remove(Bytes order) {
         entries.delete(keyOf(order));
         samples.changed(order, -1);
+        isLowTight &= !order.equals(header.low);
+        isHighTight &= header.high != null && !header.high.startsWith(order);
+    }
+
+    private void lowest(Bytes order) {
+        header.low = cut(order, BOUND_BYTES);
+        isLowTight = order.length() <= BOUND_BYTES;
+    }
+
+    private void highest(Bytes order) {
+        header.high = boundAbove(order);
+        isHighTight = order.length() < BOUND_BYTES;
     }
 
     void wipe() {
@@ -58,7 +75,11 @@ final class OrderIndex {
     Overlay.Walk walk(View view, Range range, boolean isReverse) {
         Bytes to = endsAtHigh(range) ? header.high : range.to();
         return entries.walk(
-                view, keyOf(startsAtLow(range) ? header.low : range.from()), to == null ? end() : keyOf(to), isReverse);
+                        view,
+                        keyOf(startsAtLow(range) ? header.low : range.from()),
+                        to == null ? end() : keyOf(to),
+                        isReverse)
+                .expectingEntry(isReverse ? isHighTight && endsAtHigh(range) : isLowTight && startsAtLow(range));
     }
 
     /** Whether it has samples of ranks, which are costly to find again. */
@@ -110,9 +131,9 @@ final class OrderIndex {
     /** A walk has begun with this entry. */
     void foundFirst(Range range, boolean isReverse, Overlay.Entry entry) {
         if (isReverse && endsAtHigh(range)) {
-            header.high = boundAbove(orderOf(entry));
+            highest(orderOf(entry));
         } else if (!isReverse && startsAtLow(range)) {
-            header.low = cut(orderOf(entry), BOUND_BYTES);
+            lowest(orderOf(entry));
         }
     }
 

@@ -8,8 +8,10 @@ import io.dotkv.kernel.collections.Range;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -25,7 +27,11 @@ final class Overlay {
     /** A key, and its value if the engine has it. */
     record Entry(Bytes key, Bytes value, boolean isStaged) {}
 
-    private final TreeMap<Bytes, Optional<byte[]>> staged = new TreeMap<>();
+    private final TreeMap<Bytes, Optional<byte[]>> sorted = new TreeMap<>();
+
+    /** The latest changes. Most are written before any walk needs them in order. */
+    private List<Map.Entry<Bytes, Optional<byte[]>>> unsorted = new ArrayList<>();
+
     private final KnownGaps gaps;
     private boolean hidesStored;
 
@@ -35,17 +41,24 @@ final class Overlay {
 
     void put(byte[] key, byte[] value) {
         gaps.filled(Bytes.wrap(key));
-        staged.put(Bytes.wrap(key), Optional.of(value));
+        unsorted.add(Map.entry(Bytes.wrap(key), Optional.of(value)));
     }
 
     void delete(byte[] key) {
         gaps.emptied(Bytes.wrap(key));
-        staged.put(Bytes.wrap(key), Optional.empty());
+        unsorted.add(Map.entry(Bytes.wrap(key), Optional.empty()));
+    }
+
+    private NavigableMap<Bytes, Optional<byte[]>> staged() {
+        unsorted.forEach(change -> sorted.put(change.getKey(), change.getValue()));
+        unsorted.clear();
+        return sorted;
     }
 
     /** Deletes the whole range. */
     void wipe() {
-        staged.clear();
+        sorted.clear();
+        unsorted = new ArrayList<>();
         hidesStored = true;
     }
 
@@ -54,13 +67,14 @@ final class Overlay {
         if (hidesStored) {
             batch.deleteRange(from, to);
         }
-        staged.forEach((key, value) ->
+        staged().forEach((key, value) ->
                 value.ifPresentOrElse(bytes -> batch.put(key.array(), bytes), () -> batch.delete(key.array())));
     }
 
     /** The engine has all changes. */
     void written() {
-        staged.clear();
+        sorted.clear();
+        unsorted = new ArrayList<>();
         hidesStored = false;
     }
 
@@ -70,7 +84,7 @@ final class Overlay {
     }
 
     private Scan scan(View view, Bytes from, Bytes to, boolean isReverse) {
-        NavigableMap<Bytes, Optional<byte[]>> within = staged.subMap(from, true, to, false);
+        NavigableMap<Bytes, Optional<byte[]>> within = staged().subMap(from, true, to, false);
         return new Scan(
                 view.scan(from.array(), (hidesStored ? from : to).array()),
                 (isReverse ? within.descendingMap() : within).entrySet().iterator(),
@@ -78,7 +92,7 @@ final class Overlay {
     }
 
     private @Nullable Entry get(View view, Bytes key) {
-        Optional<byte[]> change = staged.get(key);
+        Optional<byte[]> change = staged().get(key);
         byte[] value = change != null ? change.orElse(null) : hidesStored ? null : view.get(key.array());
         return value == null ? null : new Entry(key, Bytes.wrap(value), change != null);
     }
@@ -102,6 +116,8 @@ final class Overlay {
         /** Whether it has found nothing since a jump. To widen that gap takes no memory, and joins it to the next. */
         private boolean isBehindGap;
 
+        private boolean expectsEntry;
+
         private Walk(View view, Bytes from, Bytes to, boolean isReverse) {
             this.view = view;
             this.from = from;
@@ -109,10 +125,16 @@ final class Overlay {
             this.isReverse = isReverse;
         }
 
+        /** An entry is likely to be exactly where the walk begins. To get it costs much less than a seek. */
+        Walk expectingEntry(boolean isLikely) {
+            expectsEntry = isLikely;
+            return this;
+        }
+
         @Override
         protected @Nullable Entry computeNext() {
             while (from.compareTo(to) < 0) {
-                Entry found = scan != null ? step(scan) : isReverse ? jumpDown() : jumpUp();
+                Entry found = scan != null ? step(scan) : expectsEntry ? atBound() : isReverse ? jumpDown() : jumpUp();
                 if (found != null) {
                     isBehindGap = false;
                     moveTo(isReverse ? found.key : Range.above(found.key));
@@ -146,7 +168,7 @@ final class Overlay {
             gaps.used(gap);
             isBehindGap = true;
             from = gap.to();
-            return from.compareTo(to) < 0 ? get(view, from) : null;
+            return atBound();
         }
 
         private @Nullable Entry jumpDown() {
@@ -159,6 +181,15 @@ final class Overlay {
             gaps.used(gap);
             isBehindGap = true;
             to = gap.from();
+            return atBound();
+        }
+
+        /** The entry with the very next key that there can be, if it exists. */
+        private @Nullable Entry atBound() {
+            expectsEntry = false;
+            if (!isReverse) {
+                return from.compareTo(to) < 0 ? get(view, from) : null;
+            }
             // Only a bound that ends with a zero has a key directly below it.
             boolean isAboveKey = from.compareTo(to) < 0 && to.array()[to.length() - 1] == 0;
             return isAboveKey ? get(view, Bytes.wrap(Arrays.copyOf(to.array(), to.length() - 1))) : null;

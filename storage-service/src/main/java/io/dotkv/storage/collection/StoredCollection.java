@@ -1,9 +1,12 @@
 package io.dotkv.storage.collection;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
@@ -20,7 +23,6 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredCollection {
 
     private static final Comparator<LargeCollection.Found> ASCENDING =
-            Comparator.comparing(LargeCollection.Found::place);
+            (left, right) -> left.place().compareTo(right.place());
 
     /** From so many elements on, ranks are cheaper than a walk. */
     private static final int FAR = RankSamples.DISTANCE / 2;
@@ -60,6 +62,12 @@ final class StoredCollection {
 
     boolean isLarge() {
         return large != null;
+    }
+
+    /** The row of an element if the command has read it by name. */
+    @Nullable
+    Row knownRow(Key key) {
+        return large == null ? null : large.knownRow(key);
     }
 
     long size() {
@@ -122,41 +130,60 @@ final class StoredCollection {
 
     /** How many more elements a range has than the index counts there. */
     private long inlineWithin(Range range) {
-        return found(Element::order)
-                        .filter(each -> range.contains(each.place()))
-                        .count()
+        return found(Element::order, range).size()
                 - hiddenOrders.stream().filter(range::contains).count();
     }
 
     private Iterator<LargeCollection.Found> walk(Range range, boolean isReverse) {
         if (kind.isOrdered()) {
             Comparator<LargeCollection.Found> order = isReverse ? ASCENDING.reversed() : ASCENDING;
-            Iterator<LargeCollection.Found> own = found(Element::order)
-                    .filter(each -> range.contains(each.place()))
-                    .sorted(order)
-                    .iterator();
-            return large == null
-                    ? own
-                    : Iterators.mergeSorted(List.of(own, large.byOrder(range, isReverse, inBoth)), order);
+            return merged(
+                    found(Element::order, range),
+                    large == null ? Collections.emptyIterator() : large.byOrder(range, isReverse, inBoth),
+                    order);
         }
-        Iterator<LargeCollection.Found> own = found(_ -> Bytes.EMPTY).iterator();
+        Iterator<LargeCollection.Found> own = found(_ -> Bytes.EMPTY, Range.ALL).iterator();
         return large == null ? own : Iterators.concat(own, large.byDigest(Bytes.EMPTY, inBoth));
     }
 
     Iterator<LargeCollection.Found> scan(long fromHash) {
         Bytes from = Bytes.wrap(Longs.toByteArray(fromHash << 1));
-        Iterator<LargeCollection.Found> own = found(element -> Element.digestOf(element.name()))
-                .filter(each -> each.place().compareTo(from) >= 0)
-                .sorted(ASCENDING)
-                .iterator();
-        return large == null ? own : Iterators.mergeSorted(List.of(own, large.byDigest(from, inBoth)), ASCENDING);
+        return merged(
+                found(element -> Element.digestOf(element.name()), new Range(from, null)),
+                large == null ? Collections.emptyIterator() : large.byDigest(from, inBoth),
+                ASCENDING);
     }
 
-    private Stream<LargeCollection.Found> found(Function<Element, Bytes> place) {
-        return inlineElements().sequencedValues().stream().map(leaves -> {
+    /** Unlike {@link Iterators#mergeSorted} it reads no row ahead, which would double the cost of a pop. */
+    private static Iterator<LargeCollection.Found> merged(
+            List<LargeCollection.Found> inline,
+            Iterator<LargeCollection.Found> inRows,
+            Comparator<LargeCollection.Found> order) {
+        inline.sort(order);
+        PeekingIterator<LargeCollection.Found> left = Iterators.peekingIterator(inline.iterator());
+        PeekingIterator<LargeCollection.Found> right = Iterators.peekingIterator(inRows);
+        return new AbstractIterator<>() {
+            @Override
+            protected LargeCollection.@Nullable Found computeNext() {
+                if (left.hasNext() && (!right.hasNext() || order.compare(left.peek(), right.peek()) <= 0)) {
+                    return left.next();
+                }
+                return right.hasNext() ? right.next() : endOfData();
+            }
+        };
+    }
+
+    /** The inline elements whose places are within a range. */
+    private List<LargeCollection.Found> found(Function<Element, Bytes> placeOf, Range range) {
+        List<LargeCollection.Found> found = new ArrayList<>(inline.size());
+        for (List<Leaf> leaves : inlineElements().sequencedValues()) {
             Element element = ElementLeaves.element(kind, leaves);
-            return new LargeCollection.Found(place.apply(element), () -> element);
-        });
+            Bytes place = placeOf.apply(element);
+            if (range.contains(place)) {
+                found.add(new LargeCollection.Found(place, () -> element));
+            }
+        }
+        return found;
     }
 
     private SequencedMap<Bytes, List<Leaf>> inlineElements() {

@@ -27,6 +27,8 @@ public record Element(Bytes name, Bytes rank, Bytes value) {
     /** The length of a {@link #digestOf digest}. */
     public static final int DIGEST_BYTES = 16;
 
+    private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Element::newDigest);
+
     public static Element member(Bytes name) {
         return new Element(name, Bytes.EMPTY, Bytes.EMPTY);
     }
@@ -57,9 +59,12 @@ public record Element(Bytes name, Bytes rank, Bytes value) {
      * The start of the SHA-256 of a name. Clients choose names, so they must not be able to find two with one digest.
      */
     public static Bytes digestOf(Bytes name) {
+        return Bytes.wrap(Arrays.copyOf(SHA_256.get().digest(name.array()), DIGEST_BYTES));
+    }
+
+    private static MessageDigest newDigest() {
         try {
-            byte[] whole = MessageDigest.getInstance("SHA-256").digest(name.array());
-            return Bytes.wrap(Arrays.copyOf(whole, DIGEST_BYTES));
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }

@@ -30,7 +30,7 @@ public final class ByteWriter {
     }
 
     /** How many bytes {@link #writeVarint} takes for a number. */
-    static int varintBytes(long value) {
+    public static int varintBytes(long value) {
         return (Long.SIZE - 1 - Long.numberOfLeadingZeros(value | 1)) / 7 + 1;
     }
 

@@ -27,6 +27,9 @@ public record Addition(Bytes path, int step, long amount) {
 
     /** Whether the leaves at a path are the shares of a counter. */
     public static boolean isCounter(Bytes path) {
+        if (path.isEmpty() || path.array()[path.length() - 1] != DataType.COUNTER.code()) {
+            return false;
+        }
         try {
             return LeafPath.of(path).place().type() == DataType.COUNTER;
         } catch (MalformedException e) {

@@ -181,9 +181,11 @@ public final class Draft {
      * @param everywhere the events that all replicas have durably
      */
     public Delta delta(DotSet everywhere) {
-        List<Leaf> carried = dead == ExactContext.Dead.NONE || isWholeRow
-                ? List.of()
-                : kept.stream().filter(leaf -> !everywhere.contains(leaf.dot())).toList();
+        if (dead == ExactContext.Dead.NONE || isWholeRow || kept.isEmpty()) {
+            return delta(made, dead);
+        }
+        List<Leaf> carried =
+                kept.stream().filter(leaf -> !everywhere.contains(leaf.dot())).toList();
         if (carried.stream()
                 .noneMatch(leaf ->
                         dead == ExactContext.Dead.SEEN || leaf.dot().actor().equals(actor))) {
@@ -205,11 +207,10 @@ public final class Draft {
                     key, leaves(), exported.context().union(alsoCovered).union(DotSet.of(events)), events);
         }
         replaced.sort(Comparator.comparing(Leaf::dot));
-        DotSet spared = Row.dotsOf(kept);
         DotSet covered = switch (reach) {
             case NONE -> DotSet.EMPTY;
-            case OWN -> DotSet.upTo(actor, first - 1).minus(spared);
-            case SEEN -> exported.context().sparing(spared);
+            case OWN -> DotSet.upTo(actor, first - 1).minus(Row.dotsOf(kept));
+            case SEEN -> exported.context().sparing(Row.dotsOf(kept));
         };
         DotSet context = covered.union(alsoCovered).union(Row.dotsOf(replaced)).union(DotSet.of(events));
         return new Delta(

@@ -73,10 +73,14 @@ public final class ElementLeaves {
 
     /** What the paths of all leaves of an element begin with. */
     public static Bytes pathOf(Kind kind, Bytes name) {
-        ByteWriter writer = new ByteWriter(name.length() + 4);
+        ByteWriter writer = new ByteWriter(pathBytes(name));
         writer.writeByte(kind.pathCode());
         writer.writeBytes(name);
         return Bytes.wrap(writer.toByteArray());
+    }
+
+    private static int pathBytes(Bytes name) {
+        return 1 + ByteWriter.varintBytes(name.length()) + name.length();
     }
 
     private static boolean isOnlyName(Kind kind) {
@@ -104,12 +108,14 @@ public final class ElementLeaves {
 
     /** The leaves of a kind by the names of their elements, in the order in which these were first written. */
     public static SequencedMap<Bytes, List<Leaf>> byName(Kind kind, List<Leaf> leaves) {
-        SequencedMap<Bytes, List<Leaf>> named = new LinkedHashMap<>();
-        leaves.stream()
-                .filter(leaf -> kindOf(leaf) == kind)
-                .sorted(Leaf.NEWEST_FIRST.reversed())
-                .forEach(leaf -> named.computeIfAbsent(nameOf(leaf), _ -> new ArrayList<>(1))
-                        .add(leaf));
+        SequencedMap<Bytes, List<Leaf>> named = LinkedHashMap.newLinkedHashMap(leaves.size());
+        List<Leaf> oldestFirst = new ArrayList<>(leaves);
+        oldestFirst.sort(Leaf.NEWEST_FIRST.reversed());
+        for (Leaf leaf : oldestFirst) {
+            if (kindOf(leaf) == kind) {
+                named.computeIfAbsent(nameOf(leaf), _ -> new ArrayList<>(1)).add(leaf);
+            }
+        }
         return named;
     }
 
@@ -119,7 +125,7 @@ public final class ElementLeaves {
         if (isOnlyName(kind)) {
             return Element.member(name);
         }
-        Parts parts = Parts.of(leaves, pathOf(kind, name).length());
+        Parts parts = Parts.of(leaves, pathBytes(name));
         return switch (kind.order()) {
             case SCORE -> Element.scored(name, parts.score());
             case POSITION -> item(name, parts.value());
@@ -129,7 +135,7 @@ public final class ElementLeaves {
 
     /** The leaf that has the value of the element with these leaves; null if it has only increments. */
     static @Nullable Leaf newestValue(Kind kind, List<Leaf> leaves) {
-        return Parts.of(leaves, pathOf(kind, nameOf(leaves.getFirst())).length()).newest;
+        return Parts.of(leaves, pathBytes(nameOf(leaves.getFirst()))).newest;
     }
 
     /** The string of a key with these leaves. */

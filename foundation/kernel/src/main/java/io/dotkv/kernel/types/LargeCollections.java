@@ -60,7 +60,13 @@ public final class LargeCollections {
     }
 
     public static List<Leaf> heads(Row row, Kind kind) {
-        return row.leaves().stream().filter(leaf -> headOf(leaf) == kind).toList();
+        List<Leaf> heads = new ArrayList<>();
+        for (Leaf leaf : row.leaves()) {
+            if (headOf(leaf) == kind) {
+                heads.add(leaf);
+            }
+        }
+        return heads;
     }
 
     /** The same head without a clock, for another cluster. */
@@ -96,7 +102,9 @@ public final class LargeCollections {
 
     /** The newest deadline. */
     public static Optional<Leaf> deadline(Row control) {
-        return at(control, DEADLINE).stream().min(Leaf.NEWEST_FIRST);
+        return control.leaves().isEmpty()
+                ? Optional.empty()
+                : at(control, DEADLINE).stream().min(Leaf.NEWEST_FIRST);
     }
 
     /** When all elements end; 0 for never. */
