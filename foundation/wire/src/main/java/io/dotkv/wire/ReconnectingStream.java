@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReconnectingStream<S extends AbstractStub<S>, Q, M> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ReconnectingStream.class);
-    private static final long FIRST_PAUSE_NANOS = 100_000_000;
-    private static final long LONGEST_PAUSE_NANOS = 5_000_000_000L;
 
     private final Call<S, Q, M> call;
     private final Scheduler scheduler;
@@ -34,7 +33,7 @@ public final class ReconnectingStream<S extends AbstractStub<S>, Q, M> implement
     private final Consumer<M> listener;
     private final AtomicReference<@Nullable Attempt> current = new AtomicReference<>();
     private volatile boolean closed;
-    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     /** @param name names the stream in the log, for example "the stream of views" */
     public record Call<S extends AbstractStub<S>, Q, M>(String name, S stub, Rpc<S, Q, M> rpc, Q request) {}
@@ -74,14 +73,14 @@ public final class ReconnectingStream<S extends AbstractStub<S>, Q, M> implement
         if (closed) {
             return;
         }
-        if (pauseNanos == FIRST_PAUSE_NANOS) {
+        if (!backoff.isFailing()) {
             LOG.warn(
                     "{} broke; reconnecting: {}.",
                     call.name,
                     why == null ? "the server ended it" : Status.fromThrowable(why));
         }
+        long pauseNanos = backoff.nextNanos();
         scheduler.schedule(this::open, pauseNanos / 2 + Long.remainderUnsigned(random.nextLong(), pauseNanos));
-        pauseNanos = Math.min(LONGEST_PAUSE_NANOS, pauseNanos * 2);
     }
 
     private void deliver(M message) {
@@ -90,7 +89,7 @@ public final class ReconnectingStream<S extends AbstractStub<S>, Q, M> implement
         }
         try {
             listener.accept(message);
-            pauseNanos = FIRST_PAUSE_NANOS;
+            backoff.reset();
         } catch (RuntimeException e) {
             LOG.error("A message of {} could not be delivered.", call.name, e);
         }

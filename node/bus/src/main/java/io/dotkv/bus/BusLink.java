@@ -7,12 +7,14 @@ import io.dotkv.proto.bus.v1.BusServiceGrpc;
 import io.dotkv.proto.bus.v1.ListenRequest;
 import io.dotkv.proto.bus.v1.ListenResponse;
 import io.dotkv.proto.bus.v1.Publication;
+import io.dotkv.wire.Backoff;
 import io.dotkv.wire.ConnectBackoff;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -37,8 +39,6 @@ final class BusLink {
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(BusLink.class);
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WITHOUT_BUS_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long REQUEST_BYTES = 256 << 10;
 
@@ -53,7 +53,7 @@ final class BusLink {
 
     private @Nullable Attempt attempt;
     private Scheduler.@Nullable Cancellable timer;
-    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
     private long endedBytes;
 
     /** Whether the member has failed to answer since its last acknowledgement. Nobody waits for it then. */
@@ -141,7 +141,7 @@ final class BusLink {
         }
         isSilent = false;
         endedBytes = 0;
-        pauseNanos = FIRST_PAUSE_NANOS;
+        backoff.reset();
         send();
         complete(known);
     }
@@ -157,8 +157,8 @@ final class BusLink {
         close();
         // A node of an earlier version. A new start of it opens the stream at once.
         boolean hasNoBus = why.getCode() == Status.Code.UNIMPLEMENTED;
+        long pauseNanos = backoff.nextNanos();
         timer = ports.scheduler().schedule(this::open, hasNoBus ? WITHOUT_BUS_NANOS : pauseNanos);
-        pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
     }
 
     void close() {

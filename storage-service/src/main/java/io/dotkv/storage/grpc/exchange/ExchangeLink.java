@@ -2,6 +2,7 @@ package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.wire.Backoff;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
     private final ExchangeSettings settings;
     private final StorageServiceGrpc.StorageServiceStub stub;
     private final Set<ExchangeSession> retired = new LinkedHashSet<>();
-    private int failures;
+    private final Backoff backoff;
     private int attempts;
     private long openedNanos;
     private boolean openDue;
@@ -56,6 +57,8 @@ public final class ExchangeLink implements ExchangeSession.Owner {
         this.channel = channel;
         this.ports = ports;
         this.settings = settings;
+        this.backoff = new Backoff(
+                settings.reconnection().firstPause(), settings.reconnection().longestPause());
         this.absence = new StreamAbsence(ports.clock().monotonicNanos());
         stub = StorageServiceGrpc.newStub(channel);
     }
@@ -215,7 +218,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
             opening = null;
             session = established;
             moveRetired(ports.clock().monotonicNanos());
-            failures = 0;
+            backoff.reset();
             attempts = 0;
             absence.over();
         });
@@ -252,9 +255,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
 
     /** A pause that doubles with each failure in a row, of which half is left to chance. */
     private long nextPauseNanos() {
-        long min = settings.reconnection().firstPause().toNanos();
-        long max = settings.reconnection().longestPause().toNanos();
-        long pause = Math.min(max, min << Math.min(failures++, 20));
+        long pause = backoff.nextNanos();
         int halfMicros = (int) Math.min(Integer.MAX_VALUE - 1, pause / 2000);
         return pause / 2 + 1000L * ports.random().nextInt(halfMicros + 1);
     }
