@@ -149,7 +149,7 @@ public final class RemoteStorage implements Storage {
         };
     }
 
-    private <T> CompletionStage<Outcome<T>> streamed(SingleCall<T> call) {
+    private <T> CompletionStage<Outcome<T>> streamed(SingleCall<?, T> call) {
         link.send(call);
         return call.answer();
     }

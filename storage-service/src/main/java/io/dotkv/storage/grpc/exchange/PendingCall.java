@@ -59,20 +59,20 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         this(former, former.handedOver);
     }
 
-    public static SingleCall<Row> read(Requests.Read request) {
-        return new SingleCall.OfRead(request);
+    public static SingleCall<?, Row> read(Requests.Read request) {
+        return new SingleCall<>(CallForm.READ, request, request.deadlineNanos());
     }
 
-    public static SingleCall<Confirmation> apply(Requests.Apply request) {
-        return new SingleCall.OfApply(request);
+    public static SingleCall<?, Confirmation> apply(Requests.Apply request) {
+        return new SingleCall<>(CallForm.APPLY, request, request.deadlineNanos());
     }
 
-    public static SingleCall<PaxosReply> paxos(PaxosCall request) {
-        return new SingleCall.OfPaxos(request);
+    public static SingleCall<?, PaxosReply> paxos(PaxosCall request) {
+        return new SingleCall<>(CallForm.PAXOS, request, request.deadlineNanos());
     }
 
-    public static SingleCall<List<Execution>> execute(Requests.Execute request) {
-        return new SingleCall.OfExecute(request);
+    public static SingleCall<?, List<Execution>> execute(Requests.Execute request) {
+        return new SingleCall<>(CallForm.EXECUTE, request, request.deadlineNanos());
     }
 
     final long deadlineNanos() {

@@ -1,0 +1,88 @@
+package io.dotkv.storage.grpc.exchange;
+
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.proto.storage.v1.Call;
+import io.dotkv.proto.storage.v1.Reply;
+import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.strict.PaxosCall;
+import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.grpc.codec.CommandCodec;
+import io.dotkv.storage.grpc.codec.PaxosCodec;
+import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
+import io.dotkv.storage.grpc.codec.StorageRequestCodec;
+import io.dotkv.storage.grpc.packed.PackedCodec;
+import io.dotkv.storage.grpc.packed.PackedRecord;
+import io.dotkv.wire.AlgebraCodec;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How one kind of request and its answer travel on the stream.
+ *
+ * @param isRepeatable whether a request that the peer may have got can be sent again on another stream
+ * @param packing null if the kind has no packed form
+ */
+record CallForm<Q, T>(
+        Encoder<Q> encoder,
+        Reply.AnswerCase answer,
+        Decoder<Reply, Q, T> decoder,
+        Predicate<Q> isRepeatable,
+        @Nullable Packing<Q, T> packing) {
+    static final CallForm<Requests.Read, Row> READ = new CallForm<>(
+            (call, read, now) -> call.setRead(StorageRequestCodec.encode(read, now)),
+            Reply.AnswerCase.ROW,
+            (reply, _) -> AlgebraCodec.decode(reply.getRow()),
+            _ -> true,
+            new Packing<>(PackedCodec::encode, PackedCodec::decodeRow, null));
+
+    static final CallForm<Requests.Apply, Confirmation> APPLY = new CallForm<>(
+            (call, apply, now) -> call.setApply(StorageRequestCodec.encode(apply, now)),
+            Reply.AnswerCase.DURABLE,
+            (reply, _) -> StorageAnswerCodec.decode(reply.getDurable()),
+            _ -> true,
+            new Packing<>(
+                    (id, apply, now) -> apply.delta().parts().isEmpty() ? PackedCodec.encode(id, apply, now) : null,
+                    null,
+                    done -> done));
+
+    static final CallForm<Requests.Execute, List<Execution>> EXECUTE = new CallForm<>(
+            (call, execute, now) -> call.setExecute(CommandCodec.encode(execute, now)),
+            Reply.AnswerCase.EXECUTED,
+            (reply, execute) -> CommandCodec.decode(reply.getExecuted(), execute),
+            _ -> false,
+            null);
+
+    static final CallForm<PaxosCall, PaxosReply> PAXOS = new CallForm<>(
+            (call, paxos, now) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
+            Reply.AnswerCase.PAXOS,
+            (reply, _) -> PaxosCodec.decode(reply.getPaxos()),
+            // The refusal of a second copy would hide that the first was proposed.
+            paxos -> !(paxos.step() instanceof PaxosCall.Propose),
+            null);
+
+    /** A packed call is answered either by a row or by a confirmation. */
+    record Packing<Q, T>(
+            Packer<Q> packer,
+            @Nullable Decoder<PackedRecord, Q, T> row,
+            @Nullable Function<Outcome<Confirmation>, Outcome<T>> confirmation) {}
+
+    interface Encoder<Q> {
+        Call.Builder encode(Call.Builder call, Q request, long nowNanos);
+    }
+
+    interface Packer<Q> {
+        /** Null if this request has no packed form. */
+        @Nullable
+        PackedRecord pack(long id, Q request, long nowNanos);
+    }
+
+    interface Decoder<M, Q, T> {
+        T decode(M message, Q request) throws MalformedException;
+    }
+}
