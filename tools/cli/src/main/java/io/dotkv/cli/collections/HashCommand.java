@@ -5,7 +5,6 @@ import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.cli.keys.FullOption;
 import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.StoredCollection;
@@ -31,7 +30,16 @@ import picocli.CommandLine.Parameters;
             HashCommand.Size.class,
             HashCommand.Elements.class
         })
-public final class HashCommand extends GroupCommand {
+public final class HashCommand extends KindCommand<Map.Entry<Bytes, Bytes>> {
+    @Override
+    StoredCollection<Map.Entry<Bytes, Bytes>> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
+        return collections.hash(key, Codec.binary());
+    }
+
+    @Override
+    ElementLine line(Map.Entry<Bytes, Bytes> field) {
+        return ElementLine.field(field);
+    }
 
     @Command(name = "put", description = "Writes fields of a hash, and prints how many are new.")
     static final class Put extends OnCollection.Write {
@@ -112,25 +120,8 @@ public final class HashCommand extends GroupCommand {
     }
 
     @Command(name = "size", description = "Prints the number of fields of a hash.")
-    static final class Size extends OnCollection {
-
-        @Override
-        int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return show("size", collections.hash(key).size());
-        }
-    }
+    static final class Size extends CountElements {}
 
     @Command(name = "scan", description = "Lists the fields of a hash with their values, in an arbitrary order.")
-    static final class Elements extends ScanElements<Map.Entry<Bytes, Bytes>> {
-
-        @Override
-        StoredCollection<Map.Entry<Bytes, Bytes>> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return collections.hash(key, Codec.binary());
-        }
-
-        @Override
-        ElementLine line(Map.Entry<Bytes, Bytes> field) {
-            return ElementLine.field(field);
-        }
-    }
+    static final class Elements extends ScanElements<Map.Entry<Bytes, Bytes>> {}
 }

@@ -1,6 +1,5 @@
 package io.dotkv.cli.collections;
 
-import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.StoredCollection;
 import io.dotkv.client.collections.StoredList;
@@ -18,7 +17,16 @@ import picocli.CommandLine.Parameters;
         description = {"Reads and changes lists of any size.", "To list keys, use scan."},
         subcommands = {ListCommand.Push.class, ListCommand.Pop.class, ListCommand.Size.class, ListCommand.Elements.class
         })
-public final class ListCommand extends GroupCommand {
+public final class ListCommand extends KindCommand<Bytes> {
+    @Override
+    StoredCollection<Bytes> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
+        return collections.list(key);
+    }
+
+    @Override
+    ElementLine line(Bytes value) {
+        return ElementLine.value(value);
+    }
 
     @Command(name = "push", description = "Appends values to a list, and prints its size.")
     static final class Push extends OnCollection.Write {
@@ -50,25 +58,8 @@ public final class ListCommand extends GroupCommand {
     }
 
     @Command(name = "size", description = "Prints the number of values of a list.")
-    static final class Size extends OnCollection {
-
-        @Override
-        int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return show("size", collections.list(key).size());
-        }
-    }
+    static final class Size extends CountElements {}
 
     @Command(name = "scan", description = "Lists the values of a list from its front: all, or a range.")
-    static final class Elements extends ScanElements.InOrder<Bytes> {
-
-        @Override
-        StoredCollection<Bytes> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return collections.list(key);
-        }
-
-        @Override
-        ElementLine line(Bytes value) {
-            return ElementLine.value(value);
-        }
-    }
+    static final class Elements extends ScanElements.InOrder<Bytes> {}
 }

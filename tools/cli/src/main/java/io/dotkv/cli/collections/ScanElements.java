@@ -6,13 +6,14 @@ import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.keys.FullOption;
 import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.ElementRange;
-import io.dotkv.client.collections.StoredCollection;
 import io.dotkv.client.data.Bytes;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 
 /**
  * A command that prints a range of a collection, page by page.
@@ -33,9 +34,8 @@ abstract class ScanElements<E> extends OnCollection {
     @Mixin
     private FullOption full = new FullOption();
 
-    abstract StoredCollection<E> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key);
-
-    abstract ElementLine line(E element);
+    @ParentCommand
+    private @Nullable KindCommand<E> parent;
 
     ElementRange range() {
         return ElementRange.ALL;
@@ -47,9 +47,10 @@ abstract class ScanElements<E> extends OnCollection {
         long wanted = limit == null ? DEFAULT_LIMIT : limit;
         UsageException.refuse(wanted < 0, "--limit is 0 or more, not " + wanted);
         long left = wanted == 0 ? Long.MAX_VALUE - 1 : Math.min(wanted, Long.MAX_VALUE - 1);
+        KindCommand<E> kind = Objects.requireNonNull(parent);
         PageCursor<ElementLine> pages = PageCursor.of(
-                        range().withLimit(left + 1), ElementRange::after, collection(collections, key)::page)
-                .map(this::line);
+                        range().withLimit(left + 1), ElementRange::after, kind.collection(collections, key)::page)
+                .map(kind::line);
         while (pages.hasNext()) {
             List<ElementLine> page = pages.next();
             ElementLine.print(page.stream().limit(left).toList(), options.form(), console, full.room(console));

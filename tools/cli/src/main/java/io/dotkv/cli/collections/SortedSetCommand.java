@@ -3,7 +3,6 @@ package io.dotkv.cli.collections;
 import com.google.common.collect.Lists;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.UsageException;
-import io.dotkv.cli.format.GroupCommand;
 import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.ElementRange;
 import io.dotkv.client.collections.Scored;
@@ -35,7 +34,16 @@ import picocli.CommandLine.TypeConversionException;
             SortedSetCommand.Size.class,
             SortedSetCommand.Elements.class
         })
-public final class SortedSetCommand extends GroupCommand {
+public final class SortedSetCommand extends KindCommand<Scored<Bytes>> {
+    @Override
+    StoredCollection<Scored<Bytes>> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
+        return collections.sortedSet(key);
+    }
+
+    @Override
+    ElementLine line(Scored<Bytes> element) {
+        return ElementLine.scored(element);
+    }
 
     @Command(name = "add", description = "Adds members or changes their scores, and prints how many are new.")
     static final class Add extends OnCollection.Write {
@@ -89,11 +97,7 @@ public final class SortedSetCommand extends GroupCommand {
     }
 
     @Command(name = "remove", description = "Removes members from a sorted set, and prints how many were there.")
-    static final class Remove extends OnCollection.Write {
-
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = "Up to 1000 members.")
-        private List<String> members = new ArrayList<>();
-
+    static final class Remove extends WriteMembers {
         @Override
         int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
             return show("removed", collections.sortedSet(key).removeAll(bytes(members)));
@@ -101,11 +105,7 @@ public final class SortedSetCommand extends GroupCommand {
     }
 
     @Command(name = "score", description = "Prints the score of a member.")
-    static final class Score extends OnCollection.Lookup {
-
-        @Parameters(index = "1", paramLabel = "MEMBER", description = "The member.")
-        private String member = "";
-
+    static final class Score extends LookUpMember {
         @Override
         int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
             OptionalDouble score = collections.sortedSet(key).score(Bytes.of(member));
@@ -116,11 +116,7 @@ public final class SortedSetCommand extends GroupCommand {
     }
 
     @Command(name = "rank", description = "Prints how many members come before one, at the cost of a step for each.")
-    static final class Rank extends OnCollection.Lookup {
-
-        @Parameters(index = "1", paramLabel = "MEMBER", description = "The member.")
-        private String member = "";
-
+    static final class Rank extends LookUpMember {
         @Option(names = "--reverse", description = "Count from the highest score.")
         private boolean reverse;
 
@@ -146,13 +142,7 @@ public final class SortedSetCommand extends GroupCommand {
     }
 
     @Command(name = "size", description = "Prints the number of members of a sorted set.")
-    static final class Size extends OnCollection {
-
-        @Override
-        int run(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return show("size", collections.sortedSet(key).size());
-        }
-    }
+    static final class Size extends CountElements {}
 
     @Command(
             name = "scan",
@@ -196,16 +186,6 @@ public final class SortedSetCommand extends GroupCommand {
             range = above == null ? range : range.above(above);
             range = max == null ? range : range.withMaxScore(max);
             return below == null ? range : range.below(below);
-        }
-
-        @Override
-        StoredCollection<Scored<Bytes>> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key) {
-            return collections.sortedSet(key);
-        }
-
-        @Override
-        ElementLine line(Scored<Bytes> element) {
-            return ElementLine.scored(element);
         }
     }
 }
