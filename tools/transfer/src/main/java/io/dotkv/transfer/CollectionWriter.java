@@ -38,7 +38,6 @@ final class CollectionWriter {
     /** The types that can be large. */
     static final Set<DataType> TYPES = Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST);
 
-    private static final int MAX_ELEMENTS = 1_000;
     private static final long MAX_BYTES = 1 << 20;
 
     private final AsyncCollectionKeys<Bytes, Bytes> collections;
@@ -133,7 +132,7 @@ final class CollectionWriter {
     }
 
     private static CompletionStage<?> popAll(AsyncStoredList<Bytes> list) {
-        return list.popFront(MAX_ELEMENTS)
+        return list.popFront(ElementBatches.MAX_ELEMENTS)
                 .thenCompose(popped -> popped.isEmpty()
                         ? CompletableFuture.completedFuture(true)
                         : popAll(list).thenApply(_ -> true));
@@ -205,16 +204,6 @@ final class CollectionWriter {
 
     private <T> void inBatches(
             Collection<T> items, ToLongFunction<T> sizeBytes, Function<List<T>, CompletionStage<?>> call) {
-        List<List<T>> batches = new ArrayList<>();
-        long bytes = 0;
-        for (T item : items) {
-            bytes += sizeBytes.applyAsLong(item);
-            if (batches.isEmpty() || batches.getLast().size() == MAX_ELEMENTS || bytes > MAX_BYTES) {
-                batches.add(new ArrayList<>());
-                bytes = sizeBytes.applyAsLong(item);
-            }
-            batches.getLast().add(item);
-        }
-        batches.forEach(batch -> calls.add(() -> call.apply(batch)));
+        ElementBatches.of(items, sizeBytes, MAX_BYTES).forEach(batch -> calls.add(() -> call.apply(batch)));
     }
 }

@@ -5,26 +5,17 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import io.dotkv.cli.api.CheckedOutput;
 import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.ConsoleCommand;
-import io.dotkv.cli.api.DisplayText;
-import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
-import io.dotkv.cli.api.Json;
-import io.dotkv.cli.api.LevelOption;
-import io.dotkv.cli.api.Table;
 import io.dotkv.cli.input.BadLine;
-import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
-import io.dotkv.client.call.Retry;
 import io.dotkv.transfer.csv.CsvReadOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -135,13 +126,7 @@ public final class LoadCommand extends ConsoleCommand {
     private StrictOption strict = new StrictOption();
 
     @Mixin
-    private LevelOption level = new LevelOption();
-
-    @Mixin
-    private OutputOption output = new OutputOption();
-
-    @Mixin
-    private EndpointOption endpoint = new EndpointOption();
+    private TargetOptions to = new TargetOptions();
 
     @Option(
             names = {"-t", "--timeout"},
@@ -169,7 +154,7 @@ public final class LoadCommand extends ConsoleCommand {
     }
 
     private int load(LoadFiles files, LoadInput input) throws IOException, InterruptedException {
-        LoadSettings settings = new LoadSettings(fromLine, dryRun, strict.isGiven(), level.level(), inFlight, patience);
+        LoadSettings settings = new LoadSettings(fromLine, dryRun, strict.isGiven(), to.level(), inFlight, patience);
         long sizeBytes = files.sizeBytes();
         Optional<CheckedOutput> failedLines = files.openFailed();
         ProgressLine progress = new ProgressLine(console, sizeBytes, failedLines, input.head());
@@ -194,14 +179,8 @@ public final class LoadCommand extends ConsoleCommand {
         return end(report, progress, gaveUp);
     }
 
-    /** A client that finds the replicas of each key. The loader bounds its memory. */
     private DotKv open() {
-        return Connection.open(endpoint.settings(patience)
-                        .retry(Retry.FAIL_OVER)
-                        .discovery(true)
-                        .pipelining(path == Sending.STREAM)
-                        .maxInFlight(inFlight)
-                        .maxPendingBytes(Long.MAX_VALUE))
+        return Connection.open(to.client(patience, inFlight).pipelining(path == Sending.STREAM))
                 .withAttemptTimeout(timeout);
     }
 
@@ -235,36 +214,18 @@ public final class LoadCommand extends ConsoleCommand {
         if (fromLine > 1) {
             console.say("the lines before line " + fromLine + " were skipped.");
         }
-        switch (output.form()) {
-            case RAW -> console.out().println(report.loaded());
-            case JSON -> console.out().println(Json.of((Object) json(report)));
-            case TABLE ->
-                new Table()
-                        .row(dryRun ? "good lines" : "loaded", DisplayText.number(report.loaded()))
-                        .row("failed", DisplayText.number(report.failed()))
-                        .row("  bad lines", DisplayText.number(report.badLines()))
-                        .row("  refused", DisplayText.number(report.refused()))
-                        .row("  not applied", DisplayText.number(report.notApplied()))
-                        .row("  unknown", DisplayText.number(report.unknown()))
-                        .row("seconds", String.format(Locale.ROOT, "%,.1f", report.nanos() / 1e9))
-                        .row("per second", DisplayText.number(report.perSecond()))
-                        .printTo(console.out());
-        }
-    }
-
-    private Map<String, Object> json(LoadReport report) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("dryRun", dryRun);
-        json.put("loaded", report.loaded());
-        json.put("failed", report.failed());
-        json.put("badLines", report.badLines());
-        json.put("refused", report.refused());
-        json.put("notApplied", report.notApplied());
-        json.put("unknown", report.unknown());
-        json.put("stoppedAtLine", report.stoppedAtLine());
-        json.put("seconds", report.nanos() / 1e9);
-        json.put("perSecond", report.perSecond());
-        return json;
+        new TransferReport(report.loaded())
+                .field("dryRun", dryRun)
+                .count("loaded", dryRun ? "good lines" : "loaded", report.loaded())
+                .count("failed", "failed", report.failed())
+                .count("badLines", "  bad lines", report.badLines())
+                .count("refused", "  refused", report.refused())
+                .count("notApplied", "  not applied", report.notApplied())
+                .count("unknown", "  unknown", report.unknown())
+                .field("stoppedAtLine", report.stoppedAtLine())
+                .time(report.nanos())
+                .count("perSecond", "per second", report.perSecond())
+                .print(console, to.form());
     }
 
     private static int exitCode(LoadReport report) {

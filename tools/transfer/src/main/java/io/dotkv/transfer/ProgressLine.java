@@ -87,12 +87,6 @@ final class ProgressLine {
         String text =
                 String.format(Locale.ROOT, "%,d loaded, %,.0f/s", loaded, loaded * 1e9 / (System.nanoTime() - start))
                         + (failures == 0 ? "" : String.format(Locale.ROOT, ", %,d failed", failures));
-        progress.show(readBytes, totalBytes, percent(readBytes) + text);
-    }
-
-    private String percent(long readBytes) {
-        return totalBytes == 0
-                ? ""
-                : String.format(Locale.ROOT, "%3d %%  ", Math.min(100, 100 * readBytes / totalBytes));
+        progress.show(readBytes, totalBytes, TransferReport.percent(readBytes, totalBytes) + text);
     }
 }

@@ -5,14 +5,11 @@ import static io.dotkv.cli.api.UsageException.refuse;
 import io.dotkv.cli.api.Connection;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.DisplayText;
-import io.dotkv.cli.api.EndpointOption;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Interruption;
-import io.dotkv.cli.api.LevelOption;
-import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
-import io.dotkv.client.call.Retry;
+import io.dotkv.transfer.TargetOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -85,13 +82,7 @@ public final class ImportCommand extends ConsoleCommand {
     private StrictOption strict = new StrictOption();
 
     @Mixin
-    private LevelOption level = new LevelOption();
-
-    @Mixin
-    private OutputOption output = new OutputOption();
-
-    @Mixin
-    private EndpointOption endpoint = new EndpointOption();
+    private TargetOptions to = new TargetOptions();
 
     @Option(
             names = {"-t", "--timeout"},
@@ -113,7 +104,7 @@ public final class ImportCommand extends ConsoleCommand {
         Supplier<SourceConnection> connections = () -> new SourceConnection(url, sockets, patience);
         try (SourceConnection source = connections.get();
                 DotKv db = open()) {
-            ImportTarget target = strict.isGiven() ? new StrictTarget(db) : new OrdinaryTarget(db, level.level());
+            ImportTarget target = strict.isGiven() ? new StrictTarget(db) : new OrdinaryTarget(db, to.level());
             ImportTally tally = survey(source, url);
             try (Interruption interruption = Interruption.showing(() -> interrupt(tally))) {
                 try (Importer importer = new Importer(
@@ -122,18 +113,13 @@ public final class ImportCommand extends ConsoleCommand {
                         importer.scan(source, pattern);
                     }
                 }
-                return interruption.begun() ? ExitCode.INTERRUPTED : tally.finish(output.form());
+                return interruption.begun() ? ExitCode.INTERRUPTED : tally.finish(to.form());
             }
         }
     }
 
     private DotKv open() {
-        return Connection.open(endpoint.settings(patience)
-                        .retry(Retry.FAIL_OVER)
-                        .discovery(true)
-                        .maxInFlight(inFlight)
-                        .maxPendingBytes(Long.MAX_VALUE))
-                .withAttemptTimeout(timeout);
+        return Connection.open(to.client(patience, inFlight)).withAttemptTimeout(timeout);
     }
 
     /** Finds out what the source is. A tally that has stopped says why it cannot be imported. */
@@ -174,7 +160,7 @@ public final class ImportCommand extends ConsoleCommand {
 
     private void interrupt(ImportTally tally) {
         tally.stop(ExitCode.INTERRUPTED, "interrupted");
-        var _ = tally.finish(output.form());
+        var _ = tally.finish(to.form());
         var _ = console.bytes().flushed();
     }
 }

@@ -3,12 +3,11 @@ package io.dotkv.transfer.redis;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
-import io.dotkv.cli.api.Json;
-import io.dotkv.cli.api.Table;
 import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.transfer.TransferReport;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -90,9 +89,7 @@ final class ImportTally {
             progress.show(
                     done,
                     expectedKeys,
-                    (expectedKeys == 0
-                                    ? ""
-                                    : String.format(Locale.ROOT, "%3d %%  ", Math.min(100, 100 * done / expectedKeys)))
+                    TransferReport.percent(done, expectedKeys)
                             + String.format(Locale.ROOT, "%,d imported, %,d elements", sum(imported), elements)
                             + (skipped.isEmpty() ? "" : ", " + DisplayText.number(sum(skipped)) + " skipped"));
         }
@@ -105,40 +102,17 @@ final class ImportTally {
     /** Prints the result, and returns the exit code. */
     synchronized int finish(Output form) {
         progress.close();
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        switch (form) {
-            case RAW -> console.out().println(sum(imported));
-            case JSON -> console.out().println(Json.of(json(seconds)));
-            case TABLE -> table(seconds).printTo(console.out());
-        }
+        new TransferReport(sum(imported))
+                .field("complete", !isStopped())
+                .count("imported", "imported", sum(imported))
+                .parts("importedByKind", imported)
+                .count("elements", "elements", elements)
+                .count("vanished", "vanished", vanished)
+                .count("skipped", "skipped", sum(skipped))
+                .parts("skippedByReason", skipped)
+                .field("skippedKeys", listed)
+                .time(System.nanoTime() - startNanos)
+                .print(console, form);
         return isStopped() || skipped.isEmpty() ? stoppedWith : ExitCode.REFUSED;
-    }
-
-    private Map<String, Object> json(double seconds) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("complete", !isStopped());
-        json.put("imported", sum(imported));
-        json.put("importedByKind", imported);
-        json.put("elements", elements);
-        json.put("vanished", vanished);
-        json.put("skipped", sum(skipped));
-        json.put("skippedByReason", skipped);
-        json.put("skippedKeys", listed);
-        json.put("seconds", seconds);
-        return json;
-    }
-
-    private Table table(double seconds) {
-        Table table = new Table().row("imported", DisplayText.number(sum(imported)));
-        imported.forEach((kind, count) -> table.row(indented(kind), DisplayText.number(count)));
-        table.row("elements", DisplayText.number(elements))
-                .row("vanished", DisplayText.number(vanished))
-                .row("skipped", DisplayText.number(sum(skipped)));
-        skipped.forEach((why, count) -> table.row(indented(why), DisplayText.number(count)));
-        return table.row("seconds", String.format(Locale.ROOT, "%,.1f", seconds));
-    }
-
-    private static String indented(Enum<?> label) {
-        return "  " + label.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

@@ -10,8 +10,8 @@ import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.PutOptions;
+import io.dotkv.transfer.ElementBatches;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,6 @@ import java.util.function.IntConsumer;
  */
 final class OrdinaryTarget implements ImportTarget {
 
-    private static final int CALL_ELEMENTS = 1_000;
     private static final int CALL_BYTES = 512 << 10;
 
     private final Keys<Bytes, Bytes> strings;
@@ -56,7 +55,7 @@ final class OrdinaryTarget implements ImportTarget {
     private void fill(SourceKey key, List<SourceItem> first, IntConsumer counted) {
         int calls = 0;
         for (List<SourceItem> page = first; !page.isEmpty(); page = key.next()) {
-            for (List<SourceItem> part : parts(page)) {
+            for (List<SourceItem> part : ElementBatches.of(page, SourceItem::sizeBytes, CALL_BYTES)) {
                 add(key, part);
                 counted.accept(part.size());
                 if (++calls == 1) {
@@ -71,20 +70,6 @@ final class OrdinaryTarget implements ImportTarget {
 
     private void expire(SourceKey key) {
         key.expiresAt().ifPresent(time -> collections.expire(key.name(), time));
-    }
-
-    private static List<List<SourceItem>> parts(List<SourceItem> page) {
-        List<List<SourceItem>> parts = new ArrayList<>();
-        long bytes = 0;
-        for (SourceItem item : page) {
-            bytes += item.sizeBytes();
-            if (parts.isEmpty() || parts.getLast().size() == CALL_ELEMENTS || bytes > CALL_BYTES) {
-                parts.add(new ArrayList<>());
-                bytes = item.sizeBytes();
-            }
-            parts.getLast().add(item);
-        }
-        return parts;
     }
 
     private void add(SourceKey key, List<SourceItem> items) {
