@@ -7,60 +7,16 @@ import io.dotkv.kernel.Key;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.storage.api.Partitioning;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Far ranks, and the calls for data types on collections that have element rows. */
+/** The calls for data types on collections that have element rows. */
 @Tag("integration")
 @ExtendWith(SharedNode.class)
 class LargeCollectionsTest {
-
-    @Test
-    void farRanksStayExactWhileTheSetChanges() {
-        Random random = new Random(1);
-        TreeSet<Integer> scores = new TreeSet<>();
-        try (RespClient redis = SharedNode.redis()) {
-            // The first members stay inline.
-            add(redis, scores, random, 40);
-            add(redis, scores, random, 1_600);
-            for (int round = 0; round < 30; round++) {
-                add(redis, scores, random, 5);
-                List<Integer> sorted = new ArrayList<>(scores);
-                int gone = sorted.remove(/* index */ random.nextInt(sorted.size()));
-                scores.remove(gone);
-                redis.call("ZREM", "z", "m" + gone);
-                int rank = random.nextInt(sorted.size());
-                int low = random.nextInt(sorted.size() / 4);
-
-                assertThat(redis.text("ZRANK", "z", "m" + sorted.get(rank))).isEqualTo("" + rank);
-                assertThat(redis.text("ZRANGE", "z", rank, rank)).isEqualTo("[m" + sorted.get(rank) + "]");
-                assertThat(redis.text("ZCOUNT", "z", sorted.get(low), sorted.get(rank)))
-                        .isEqualTo("" + Math.max(0, rank - low + 1));
-                assertThat(redis.text("ZREVRANGEBYSCORE", "z", "+inf", sorted.get(low), "LIMIT", rank, 1))
-                        .isEqualTo(
-                                rank < sorted.size() - low
-                                        ? "[m" + sorted.reversed().get(rank) + "]"
-                                        : "[]");
-            }
-        }
-    }
-
-    private static void add(RespClient redis, Set<Integer> scores, Random random, int count) {
-        List<Object> words = new ArrayList<>(List.of("ZADD", "z"));
-        random.ints(count, 0, 1_000_000).forEach(score -> {
-            scores.add(score);
-            words.addAll(List.of(score, "m" + score));
-        });
-        redis.call(words.toArray());
-    }
 
     @Test
     void theContextOfAnotherKeyDoesNotHideElements() {

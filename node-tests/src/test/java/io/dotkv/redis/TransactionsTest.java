@@ -18,10 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands of many clients through three nodes. */
+/** Clients that race on real threads, and the commands for which the launcher connects the nodes. */
 @Tag("integration")
 class TransactionsTest {
 
@@ -130,41 +129,6 @@ class TransactionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aRefusedCommandDiscardsItsTransactionAndAFailedOneDoesNot(int database) {
-        try (RespClient client = client(0, database)) {
-            assertThat(client.call("EXEC")).isEqualTo("-ERR EXEC without MULTI");
-            client.call("MULTI");
-            client.call("SET", "spoiled", 1);
-            assertThat(client.call("NOSUCH", "a"))
-                    .isEqualTo("-ERR unknown command 'NOSUCH', with args beginning with: 'a' ");
-            assertThat(client.text("EXEC")).startsWith("-EXECABORT");
-            assertThat(exec(client, "GET spoiled", "SET spoiled x", "INCR spoiled", "PING", "BLPOP spoiled 0"))
-                    .startsWith("[null, OK, -ERR value is not an integer or out of range, PONG, -WRONGTYPE");
-        }
-    }
-
-    @Test
-    void aTransactionOverSeveralGroupsRunsInOrderOrIsRefusedWhereItIsStrict() {
-        try (RespClient available = client(0, 0);
-                RespClient strict = client(0, 1)) {
-            String[] commands = {"SET apart:a 1", "RENAME apart:a apart:b", "MGET apart:a apart:b"};
-            assertThat(exec(available, commands)).isEqualTo("[OK, OK, [null, 1]]");
-            assertThat(exec(strict, commands)).startsWith("-CROSSSLOT");
-            assertThat(strict.call("EXISTS", "apart:a", "apart:b")).isEqualTo(0L);
-        }
-    }
-
-    @Test
-    void aFailedWatchLetsNothingCommit() {
-        try (RespClient client = client(0, 0)) {
-            assertThat(client.text("WATCH", "unguarded", "")).startsWith("-ERR a key has 1 to 4000 bytes");
-            assertThat(exec(client, "SET unguarded 1")).startsWith("-EXECABORT");
-            assertThat(exec(client, "GET unguarded")).isEqualTo("[null]");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
     void aPushAtOneNodeWakesAWaiterAtAnother(int database) {
         try (RespClient waiter = client(1, database);
                 RespClient pusher = client(2, database)) {
@@ -187,21 +151,6 @@ class TransactionsTest {
         }
     }
 
-    /** Each key is read by pages of 1,000, and in database 0 is stored by element. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void aLargeCollectionIsRenamedAndIntersected(int database) {
-        try (RespClient client = client(2, database)) {
-            client.call(Stream.concat(Stream.of("SADD", "{large}a"), numbersUpTo(1_050).stream())
-                    .toArray());
-            client.call("EXPIRE", "{large}a", 1_000);
-            assertThat(client.call("RENAME", "{large}a", "{large}b")).isEqualTo("OK");
-            assertThat(client.call("EXISTS", "{large}a")).isEqualTo(0L);
-            assertThat(client.call("SINTERCARD", 2, "{large}b", "{large}b")).isEqualTo(1_050L);
-            assertThat(client.call("PERSIST", "{large}b")).isEqualTo(1L);
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aScanThatChangesItsNodeAtEachCallGivesEachKeyOnce(int database) {
@@ -221,37 +170,5 @@ class TransactionsTest {
             }
         }
         assertThat(found).containsExactlyInAnyOrderElementsOf(keys);
-    }
-
-    /** Each call ends with a key or member that is deleted before the next. */
-    @ParameterizedTest
-    @CsvSource({"0, SCAN", "1, SCAN", "0, SSCAN", "1, SSCAN"})
-    void aScanThatChangesItsNodeGoesOnBehindWhatWasDeleted(int database, String verb) {
-        boolean ofKeys = verb.equals("SCAN");
-        List<String> names = Lists.transform(numbersUpTo(ofKeys ? 30 : 300), one -> "thinned:" + one);
-        try (RespClient client = client(0, database)) {
-            names.forEach(name -> client.send(ofKeys ? words("SET " + name + " v") : words("SADD thinned " + name)));
-            names.forEach(_ -> client.read());
-        }
-        List<Object> found = new ArrayList<>();
-        Object cursor = "0";
-        for (int call = 0; call == 0 || !cursor.equals("0"); call++) {
-            try (RespClient client = client(call, database)) {
-                String start = ofKeys ? "SCAN " : "SSCAN thinned ";
-                List<?> reply = (List<?>) Objects.requireNonNull(
-                        client.call(words(start + cursor + " MATCH thinned:* COUNT " + names.size() / 7)));
-                cursor = reply.getFirst();
-                List<?> page = (List<?>) reply.getLast();
-                found.addAll(page);
-                if (!page.isEmpty()) {
-                    client.call(words((ofKeys ? "DEL " : "SREM thinned ") + page.getLast()));
-                }
-            }
-        }
-        assertThat(found).containsExactlyInAnyOrderElementsOf(names);
-    }
-
-    private static Object[] words(String command) {
-        return command.split(" ", -1);
     }
 }

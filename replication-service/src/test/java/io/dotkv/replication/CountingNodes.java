@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * The replication and storage layers of three nodes on virtual time, which count what they do. They call each other's
  * storages directly, so the codecs and the transport are left out, and so is what an engine does inside.
  */
-final class CountingNodes {
+public final class CountingNodes {
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
     private final SimulatedTime time = new SimulatedTime(1);
@@ -79,7 +79,7 @@ final class CountingNodes {
         }
     }
 
-    CountingNodes() {
+    public CountingNodes() {
         Map<NodeId, Storage> storages = new LinkedHashMap<>();
         cluster.now().members().forEach(member -> storages.put(member.node(), newStorage(storages.size())));
         storages.forEach((node, storage) -> peers.put(node, new PeerStorage(storage)));
@@ -120,12 +120,12 @@ final class CountingNodes {
                         }));
     }
 
-    SimulatedTime time() {
+    public SimulatedTime time() {
         return time;
     }
 
     /** The nodes in turn. */
-    ClientApi api(int request) {
+    public ClientApi api(int request) {
         return apis.get(request % apis.size());
     }
 

@@ -1,17 +1,17 @@
-package io.dotkv.redis;
+package io.dotkv.redis.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.launcher.RespClient;
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What aborts a transaction, when the watcher and the writers use three different nodes. */
-@Tag("integration")
 class WatchedKeysTest {
 
     /** So many members are stored by element in database 0. */
@@ -42,6 +42,9 @@ class WatchedKeysTest {
             "HSET K f 1 > HDEL K g > WATCH K, HGETALL K",
             "SADD K " + MANY + " > SADD K:other " + MANY + " > DEL K:other");
 
+    @AutoClose
+    private final SimulatedRedis redis = new SimulatedRedis();
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aChangeThatIsUndoneAgainAbortsTheTransaction(int database) {
@@ -55,25 +58,21 @@ class WatchedKeysTest {
                 .allMatch(steps -> commits(database, "{untouched" + UNTOUCHED.indexOf(steps) + "}", steps));
     }
 
-    private static boolean commits(int database, String key, String steps) {
+    private boolean commits(int database, String key, String steps) {
         String[] parts = steps.split(" > ", -1);
-        try (RespClient watcher = RedisNodes.shared().client(0);
-                RespClient first = RedisNodes.shared().client(1);
-                RespClient second = RedisNodes.shared().client(2)) {
-            run(watcher, key, "SELECT " + database + ", " + parts[0] + ", WATCH K");
-            run(first, key, "SELECT " + database + ", " + parts[1]);
-            run(second, key, "SELECT " + database + ", " + parts[2]);
-            run(watcher, key, "MULTI, SET K:result 1");
-            String reply = watcher.text("EXEC");
-            assertThat(reply).isIn("[OK]", "null");
-            return reply.equals("[OK]");
-        }
+        SessionClient watcher = redis.client(0, database);
+        run(watcher, key, parts[0] + ", WATCH K");
+        run(redis.client(1, database), key, parts[1]);
+        run(redis.client(2, database), key, parts[2]);
+        run(watcher, key, "MULTI, SET K:result 1");
+        String reply = watcher.call("EXEC");
+        assertThat(reply).isIn("[OK]", "null");
+        return reply.equals("[OK]");
     }
 
-    private static void run(RespClient client, String key, String commands) {
+    private static void run(SessionClient client, String key, String commands) {
         for (String command : commands.split(", ", -1)) {
-            assertThat(client.text((Object[]) command.replace(" K", " " + key).split(" ", -1)))
-                    .doesNotStartWith("-");
+            assertThat(client.call(command.replace(" K", " " + key))).doesNotStartWith("-");
         }
     }
 }

@@ -1,0 +1,118 @@
+package io.dotkv.redis;
+
+import io.dotkv.bus.Bus;
+import io.dotkv.bus.BusPorts;
+import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.Health;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.redis.database.DatabaseSettings;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.keys.DataCommands;
+import io.dotkv.redis.pubsub.KeyWakeups;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.Sessions;
+import io.dotkv.replication.CountingNodes;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.batch.BatchingApi;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Three nodes with Redis sessions, buses, coordinators and storages, on one thread and on virtual time. There are no
+ * sockets, so there are no commands of the packages {@code connection} and {@code script}, except a plain {@code PING}.
+ */
+public final class SimulatedRedis implements AutoCloseable {
+    private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private final CountingNodes replicas = new CountingNodes();
+    private final SimulatedTime time = replicas.time();
+    private final Map<String, ManagedChannel> wires = new HashMap<>();
+    private final List<Server> servers = new ArrayList<>();
+    private final List<Sessions> nodes = new ArrayList<>();
+
+    public SimulatedRedis() {
+        List<Bus> buses = NAMES.stream().map(this::newBus).toList();
+        for (Bus bus : buses) {
+            bus.follow(NAMES.stream().map(SimulatedRedis::member).toList());
+            nodes.add(newSessions(nodes.size(), bus));
+        }
+        time.runFor(10 * SECOND);
+    }
+
+    /** A new connection to database 0 of the first node. */
+    public SessionClient client() {
+        return client(0, 0);
+    }
+
+    /** A new connection. The numbers from 0 on stand for the three nodes in turn. */
+    public SessionClient client(int node, int database) {
+        SessionClient client = new SessionClient(nodes.get(node % nodes.size()), time);
+        client.expect("SELECT " + database + " > OK");
+        return client;
+    }
+
+    /** Lets virtual time pass. */
+    public void pass(Duration duration) {
+        time.runFor(duration.toNanos());
+    }
+
+    private Sessions newSessions(int node, Bus bus) {
+        ClientApi api = new BatchingApi(replicas.api(node), new ByteBudget(64 << 20));
+        Sessions sessions = new Sessions(new Databases(
+                api, time, new SeededRandom(node), new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20)));
+        DataCommands.addTo(sessions, new KeyWakeups(bus), bus.bookmarks(), NAMES::size);
+        sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
+        return sessions;
+    }
+
+    private Bus newBus(String name) {
+        Bus bus = new Bus(
+                new BusPorts(new NodeId(name), time, time, (_, to) -> Objects.requireNonNull(wires.get(to))),
+                4 << 20,
+                "");
+        String address = InProcessServerBuilder.generateName();
+        try {
+            servers.add(InProcessServerBuilder.forName(address)
+                    .addService(bus.service())
+                    .directExecutor()
+                    .build()
+                    .start());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        wires.put(
+                name, InProcessChannelBuilder.forName(address).directExecutor().build());
+        return bus;
+    }
+
+    private static Member member(String name) {
+        Addresses addresses = new Addresses(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(name));
+        return new Member(new NodeId(name), 1, Health.ALIVE, addresses, name, 0, "", "", 0);
+    }
+
+    @Override
+    public void close() {
+        wires.values().forEach(ManagedChannel::shutdownNow);
+        servers.forEach(Server::shutdownNow);
+    }
+}

@@ -1,0 +1,72 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands on several keys, in both databases. */
+class SeveralKeysTest {
+
+    /** A command and its reply on each line. A dollar sign stands for a tag. */
+    private static final String DIALOGUE = """
+            MSET $a ohmytext $b mynewtext > OK
+            MSETNX $a 1 $c 2 > 0
+            MGET $a $c > [ohmytext, null]
+            LCS $a $b > mytext
+            LCS $a $b IDX MINMATCHLEN 4 > [matches, [[[4, 7], [5, 8]]], len, 6]
+            RENAMENX $a $b > 0
+            COPY $a $b REPLACE > 1
+            RENAME $c $d > -ERR no such key
+            DEL $a $b $c > 2
+            SADD $s x y z > 3
+            SMOVE $s $t y > 1
+            ZADD $z 1 x 2 y 5 w > 3
+            SINTER $s $t > []
+            SUNIONSTORE $u $s $t > 3
+            SDIFF $u $s > [y]
+            ZUNION 2 $z $s WEIGHTS 2 3 WITHSCORES > [z, 3, y, 4, x, 5, w, 10]
+            ZINTERSTORE $z 2 $z $u AGGREGATE MAX > 2
+            ZRANGESTORE $r $z 2 +inf BYSCORE > 1
+            ZMPOP 2 $none $r MIN > [$r, [[y, 2]]]
+            BZPOPMAX $z 0 > [$z, y, 2]
+            SDIFFSTORE $u $s $s > 0
+            EXISTS $u $r $s > 1
+            RPUSH $l 3 10 2 > 3
+            SORT $l DESC LIMIT 0 2 > [10, 3]
+            LMOVE $l $s LEFT LEFT > -WRONGTYPE Operation against a key holding the wrong kind of value
+            RPOPLPUSH $l $l > 2
+            BLMPOP 0 1 $l LEFT COUNT 5 > [$l, [2, 3, 10]]
+            BLPOP $l 0.001 > null
+            SET $n 1 EX 1000 > OK
+            INCR $n > 2
+            PERSIST $n > 1
+            KEYS $[n-s] > [$n, $s]
+            """.replace("$", "{several}");
+
+    @AutoClose
+    private final SimulatedRedis redis = new SimulatedRedis();
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void eachCommandGetsItsReply(int database) {
+        redis.client(1, database).expect(DIALOGUE);
+    }
+
+    /** Each key is read by pages of 1,000, and in database 0 is stored by element. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aLargeCollectionIsRenamedAndIntersected(int database) {
+        SessionClient client = redis.client(2, database);
+        client.call("SADD {large}a "
+                + IntStream.rangeClosed(1, 1_050).mapToObj(String::valueOf).collect(Collectors.joining(" ")));
+        client.expect("EXPIRE {large}a 1000 > 1");
+        client.expect("RENAME {large}a {large}b > OK");
+        client.expect("EXISTS {large}a > 0");
+        client.expect("SINTERCARD 2 {large}b {large}b > 1050");
+        client.expect("PERSIST {large}b > 1");
+    }
+}
