@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.util.Map.entry;
@@ -55,7 +56,6 @@ class ArchitectureTest {
         "io.dotkv.server..",
         "io.dotkv.security..",
         "io.dotkv.telemetry..",
-        "io.dotkv.redis..",
         "io.dotkv.http..",
         "io.dotkv.console..",
         "io.dotkv.launcher..",
@@ -75,16 +75,27 @@ class ArchitectureTest {
                             "io.dotkv.kubernetes..",
                             "io.dotkv.simulation.cli..",
                             "io.dotkv.testkit..",
-                            "io.dotkv.engine.."))
+                            "io.dotkv.redis.port..",
+                            "io.dotkv.redis.connection..",
+                            "io.dotkv.redis.script..",
+                            "io.dotkv.engine.journal",
+                            "io.dotkv.engine.journal.disk..",
+                            "io.dotkv.engine.rocksdb.."))
             .toArray(String[]::new);
+
+    /** These engines have one package each. Only the classes that open their files and threads are shells. */
+    private static final String SHELLS_OF_ENGINES = "io\\.dotkv\\.engine\\."
+            + "(log\\.(LogProvider|FolderCopies)|memory\\.(MemoryProvider|OffHeapEngine|Dump))(\\$.*)?";
 
     private static final JavaClasses EVERYTHING = MainCode.ALL;
 
     private static final List<Path> SOURCES =
             Repository.files(path -> path.toString().matches(".*/src/main/java/io/dotkv/.*\\.java"));
 
-    private static final DescribedPredicate<JavaClass> CORES =
-            resideInAPackage("io.dotkv..").and(not(resideInAnyPackage(SHELLS))).as("core packages");
+    private static final DescribedPredicate<JavaClass> CORES = resideInAPackage("io.dotkv..")
+            .and(not(resideInAnyPackage(SHELLS)))
+            .and(not(nameMatching(SHELLS_OF_ENGINES)))
+            .as("core packages");
 
     /** To pass an interruption on is no use of threads. */
     private static final DescribedPredicate<JavaCall<?>> STARTS_OR_STOPS_A_THREAD = DescribedPredicate.describe(
@@ -272,6 +283,9 @@ class ArchitectureTest {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(ADAPTERS)
+                // A topic of the bus names its space by an enum of the protos.
+                .and()
+                .resideOutsideOfPackage("io.dotkv.redis.pubsub")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "com.google.protobuf..", "io.dotkv.proto..")

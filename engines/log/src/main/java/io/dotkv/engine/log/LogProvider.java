@@ -76,7 +76,10 @@ public final class LogProvider implements EngineProvider {
                     ports(disk, settings, indexBytes, paced),
                     LogSettings.of(settings.maxOpenFiles()),
                     merging::execute);
-            return EngineStack.open(RowCache.of(closing(log, merging), rowCacheBytes(settings)), disk, settings);
+            return EngineStack.open(
+                    RowCache.of(closing(log, merging), rowCacheBytes(settings), new SecureRandom().nextLong()),
+                    disk,
+                    settings);
         } catch (RuntimeException e) {
             merging.close();
             disk.close();

@@ -9,6 +9,7 @@ import io.dotkv.storage.api.provider.EngineProvider;
 import io.dotkv.storage.api.provider.EngineSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Optional;
 
 /** Provides the {@link RocksEngine}, behind a row cache, event files and journals. */
@@ -39,7 +40,7 @@ public final class RocksProvider implements EngineProvider {
             rocks.close();
             throw e;
         }
-        return EngineStack.open(RowCache.of(rocks, rowBytes), place, settings);
+        return EngineStack.open(RowCache.of(rocks, rowBytes, new SecureRandom().nextLong()), place, settings);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineStatistic;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -33,8 +32,8 @@ public final class RowCache extends ForwardingEngine {
     private boolean closed;
 
     /** @param behind takes all changes of a batch once, before it shows any; is closed with the cache */
-    public static RowCache of(Engine behind, long limitBytes) {
-        return new RowCache(behind, limitBytes, new KeyHash(new SecureRandom().nextLong()));
+    public static RowCache of(Engine behind, long limitBytes, long hashSeed) {
+        return new RowCache(behind, limitBytes, new KeyHash(hashSeed));
     }
 
     RowCache(Engine behind, long limitBytes, KeyHash hash) {
