@@ -83,9 +83,9 @@ class ArchitectureTest {
                             "io.dotkv.engine.rocksdb.."))
             .toArray(String[]::new);
 
-    /** These engines have one package each. Only the classes that open their files and threads are shells. */
+    /** These engines have one package each. Only the classes that touch files or threads are shells. */
     private static final String SHELLS_OF_ENGINES = "io\\.dotkv\\.engine\\."
-            + "(log\\.(LogProvider|FolderCopies)|memory\\.(MemoryProvider|OffHeapEngine|Dump))(\\$.*)?";
+            + "(log\\.(LogProvider|FolderCopies)|memory\\.(MemoryProvider|OffHeapEngine|Dump|Epoch))(\\$.*)?";
 
     private static final JavaClasses EVERYTHING = MainCode.ALL;
 

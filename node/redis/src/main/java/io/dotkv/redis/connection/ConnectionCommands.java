@@ -49,7 +49,8 @@ public final class ConnectionCommands {
                                 Set.of(),
                                 KeyPositions.NONE,
                                 new Handler.TwoWays(
-                                        (_, _) -> time(Instant.now()), (_, _, keyspace) -> time(keyspace.time()))),
+                                        (_, _) -> time(Instant.now()),
+                                        (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
                         immediate("role", 1, (_, _) -> role(), NO_SCRIPT),
                         immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, NO_SCRIPT, NO_MULTI),
                         immediate("hello", -1, ConnectionCommands::hello, NO_AUTH, NO_SCRIPT, NO_MULTI),

@@ -72,9 +72,9 @@ final class DirectKeyspace implements Keyspace {
     }
 
     @Override
-    public Instant time() {
+    public Instant time(Instant now) {
         if (time == null) {
-            time = Instant.now();
+            time = now;
         }
         return time;
     }

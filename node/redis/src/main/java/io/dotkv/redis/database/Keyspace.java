@@ -16,8 +16,8 @@ public interface Keyspace {
     /** The number of the database. */
     int database();
 
-    /** The time that {@code TIME} tells. It stands still during a run. */
-    Instant time();
+    /** What {@code TIME} answers throughout the program: the {@code now} of the first call. */
+    Instant time(Instant now);
 
     /** Runs commands in order, and gives the reply of each. */
     CompletionStage<List<Reply>> run(List<Command> commands);

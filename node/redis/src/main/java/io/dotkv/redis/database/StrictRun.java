@@ -228,9 +228,9 @@ final class StrictRun implements Keyspace {
     }
 
     @Override
-    public Instant time() {
+    public Instant time(Instant now) {
         if (time == null) {
-            time = Instant.now();
+            time = now;
         }
         return time;
     }
