@@ -123,5 +123,5 @@ public final class HashCommand extends KindCommand<Map.Entry<Bytes, Bytes>> {
     static final class Size extends CountElements {}
 
     @Command(name = "scan", description = "Lists the fields of a hash with their values, in an arbitrary order.")
-    static final class Elements extends ScanElements<Map.Entry<Bytes, Bytes>> {}
+    static final class Elements extends ScanElements {}
 }

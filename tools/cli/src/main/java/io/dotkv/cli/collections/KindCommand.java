@@ -1,7 +1,9 @@
 package io.dotkv.cli.collections;
 
 import io.dotkv.cli.format.GroupCommand;
+import io.dotkv.cli.format.PageCursor;
 import io.dotkv.client.collections.CollectionKeys;
+import io.dotkv.client.collections.ElementRange;
 import io.dotkv.client.collections.StoredCollection;
 import io.dotkv.client.data.Bytes;
 import java.util.ArrayList;
@@ -21,6 +23,11 @@ abstract class KindCommand<E> extends GroupCommand {
     abstract StoredCollection<E> collection(CollectionKeys<Bytes, Bytes> collections, Bytes key);
 
     abstract ElementLine line(E element);
+
+    final PageCursor<ElementLine> lines(CollectionKeys<Bytes, Bytes> collections, Bytes key, ElementRange range) {
+        return PageCursor.of(range, ElementRange::after, collection(collections, key)::page)
+                .map(this::line);
+    }
 
     abstract static class CountElements extends OnCollection {
         @ParentCommand

@@ -61,5 +61,5 @@ public final class ListCommand extends KindCommand<Bytes> {
     static final class Size extends CountElements {}
 
     @Command(name = "scan", description = "Lists the values of a list from its front: all, or a range.")
-    static final class Elements extends ScanElements.InOrder<Bytes> {}
+    static final class Elements extends ScanElements.InOrder {}
 }

@@ -17,11 +17,9 @@ import picocli.CommandLine.ParentCommand;
 
 /**
  * A command that prints a range of a collection, page by page.
- *
- * @param <E> the type of its elements
  */
 @Command(footer = ElementLine.FORMS)
-abstract class ScanElements<E> extends OnCollection {
+abstract class ScanElements extends OnCollection {
 
     private static final int DEFAULT_LIMIT = 1000;
 
@@ -35,7 +33,7 @@ abstract class ScanElements<E> extends OnCollection {
     private FullOption full = new FullOption();
 
     @ParentCommand
-    private @Nullable KindCommand<E> parent;
+    private @Nullable KindCommand<?> parent;
 
     ElementRange range() {
         return ElementRange.ALL;
@@ -47,10 +45,8 @@ abstract class ScanElements<E> extends OnCollection {
         long wanted = limit == null ? DEFAULT_LIMIT : limit;
         UsageException.refuse(wanted < 0, "--limit is 0 or more, not " + wanted);
         long left = wanted == 0 ? Long.MAX_VALUE - 1 : Math.min(wanted, Long.MAX_VALUE - 1);
-        KindCommand<E> kind = Objects.requireNonNull(parent);
-        PageCursor<ElementLine> pages = PageCursor.of(
-                        range().withLimit(left + 1), ElementRange::after, kind.collection(collections, key)::page)
-                .map(kind::line);
+        PageCursor<ElementLine> pages =
+                Objects.requireNonNull(parent).lines(collections, key, range().withLimit(left + 1));
         while (pages.hasNext()) {
             List<ElementLine> page = pages.next();
             ElementLine.print(page.stream().limit(left).toList(), options.form(), console, full.room(console));
@@ -64,10 +60,8 @@ abstract class ScanElements<E> extends OnCollection {
 
     /**
      * The same for a sorted set or list.
-     *
-     * @param <E> the type of its elements
      */
-    abstract static class InOrder<E> extends ScanElements<E> {
+    abstract static class InOrder extends ScanElements {
 
         @Option(names = "--reverse", description = "Begin at the other end.")
         private boolean reverse;

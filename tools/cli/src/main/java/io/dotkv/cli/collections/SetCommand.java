@@ -58,5 +58,5 @@ public final class SetCommand extends KindCommand<Bytes> {
     static final class Size extends CountElements {}
 
     @Command(name = "scan", description = "Lists the members of a set, in an arbitrary order.")
-    static final class Elements extends ScanElements<Bytes> {}
+    static final class Elements extends ScanElements {}
 }

@@ -147,7 +147,7 @@ public final class SortedSetCommand extends KindCommand<Scored<Bytes>> {
     @Command(
             name = "scan",
             description = "Lists members with their scores, the lowest first: all, or a range by score or by rank.")
-    static final class Elements extends ScanElements.InOrder<Scored<Bytes>> {
+    static final class Elements extends ScanElements.InOrder {
 
         @Option(
                 names = "--min",
