@@ -37,9 +37,9 @@ import java.util.Optional;
 final class ClientInputs {
     private static final TokenCodec TOKENS = new TokenCodec("0".repeat(32), Bytes.wrap(new byte[32]));
     private static final Method SIGN = method("replication.route.TokenCodec", "finish");
-    private static final Method NEXT_LINE = method("cli.transfer.Lines", "next");
-    private static final Method LINE_BYTES = method("cli.transfer.Lines$Line", "bytes");
-    private static final Method CHANGES = method("cli.transfer.ContentChanges", "of");
+    private static final Method NEXT_LINE = method("transfer.Lines", "next");
+    private static final Method LINE_BYTES = method("transfer.Lines$Line", "bytes");
+    private static final Method CHANGES = method("transfer.ContentChanges", "of");
     private static final int MAX_LINES = 4;
 
     private ClientInputs() {}
@@ -68,7 +68,7 @@ final class ClientInputs {
     static void loadFile(byte[] input) throws Exception {
         try (BufferedInputStream in = TextInput.of(new ByteArrayInputStream(input))) {
             Format format = Format.of(Path.of("-"), in);
-            Object lines = object("cli.transfer.Lines", in, FuzzTarget.MAX_INPUT_BYTES / 2);
+            Object lines = object("transfer.Lines", in, FuzzTarget.MAX_INPUT_BYTES / 2);
             for (int count = 0; count < MAX_LINES; count++) {
                 Optional<?> line = (Optional<?>) call(NEXT_LINE, lines);
                 if (line.isEmpty()) {
