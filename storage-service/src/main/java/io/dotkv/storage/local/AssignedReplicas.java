@@ -8,6 +8,8 @@ import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.assigned.ShardCall;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.IdentityStore;
 import io.dotkv.storage.identity.Owner;

@@ -11,6 +11,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;

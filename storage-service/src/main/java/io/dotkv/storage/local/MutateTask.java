@@ -16,6 +16,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.LargeUpdates;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;

@@ -2,6 +2,7 @@ package io.dotkv.storage.local;
 
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.shard.EngineHealth;

@@ -3,6 +3,7 @@ package io.dotkv.storage.local;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.replica.Replica;
 import java.util.Locale;
 import org.slf4j.Logger;

@@ -17,6 +17,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.Comparator;

@@ -16,6 +16,8 @@ import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.PartitionBallot;
+import io.dotkv.storage.assigned.ShardCall;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.PullAnswer;
 import io.dotkv.storage.replica.Quarantine;

@@ -7,6 +7,7 @@ import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageOverview;
 import io.dotkv.storage.api.StorageUse;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;

@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.assigned;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.collections.ElementRows;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Handles the requests with which other replicas change those of this node. Each is checked, queued at the shard of its
  * replica, and checked again when it runs. Any thread; never blocks.
  */
-final class ReplicaWrites {
+public final class ReplicaWrites {
     /** About what a message of a pull holds besides its deltas. */
     private static final long MESSAGE_BYTES = 1000;
 
@@ -40,12 +40,12 @@ final class ReplicaWrites {
     private final Quarantine quarantine;
     private final Clock clock;
 
-    ReplicaWrites(Quarantine quarantine, Clock clock) {
+    public ReplicaWrites(Quarantine quarantine, Clock clock) {
         this.clock = clock;
         this.quarantine = quarantine;
     }
 
-    CompletionStage<Outcome<Confirmation>> apply(StorageState state, Requests.Apply request) {
+    public CompletionStage<Outcome<Confirmation>> apply(StorageState state, Requests.Apply request) {
         Delta delta = request.delta();
         StorageState.Lookup found = state.find(delta.key(), request.placement(), false);
         return found instanceof StorageState.Found && !state.mayConfirm()
@@ -56,7 +56,7 @@ final class ReplicaWrites {
     }
 
     /** Stages a delta; the replica that has taken it. */
-    static Outcome<Replica> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
+    public static Outcome<Replica> apply(StorageState.Found found, Requests.Apply request) throws DamagedRowException {
         Delta delta = request.delta();
         Refusal refusal = refusal(found, delta, request.placement(), request.deadlineNanos());
         if (refusal != null) {
@@ -71,7 +71,7 @@ final class ReplicaWrites {
     }
 
     /** Takes a message in as many tasks as it needs, one after the other, so that writes get their turns between. */
-    CompletionStage<Outcome<Integer>> absorb(StorageState state, PullMessage message) {
+    public CompletionStage<Outcome<Integer>> absorb(StorageState state, PullMessage message) {
         Absorption absorption = new Absorption(state);
         absorption.take(message);
         return absorption.answer;
@@ -137,7 +137,7 @@ final class ReplicaWrites {
         };
     }
 
-    CompletionStage<Outcome<RowRepair>> mend(StorageState state, Requests.Mend request) {
+    public CompletionStage<Outcome<RowRepair>> mend(StorageState state, Requests.Mend request) {
         Delta row =
                 new Delta(request.key(), request.row().leaves(), request.row().context(), List.of());
         return submit(

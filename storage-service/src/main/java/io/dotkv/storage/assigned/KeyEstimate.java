@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.assigned;
 
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The number of keys in some replicas. A large sample is reused for a while, because descriptions are polled. */
-final class KeyEstimate {
+public final class KeyEstimate {
     private static final int LARGE_SAMPLE_ROWS = 2_000;
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -18,12 +18,12 @@ final class KeyEstimate {
 
     private record Taken(KeySample sample, long atNanos) {}
 
-    KeyEstimate(List<Replica> replicas) {
+    public KeyEstimate(List<Replica> replicas) {
         this.replicas = replicas;
     }
 
     /** May read the disk. Any thread. */
-    long keys(Engine engine, long nowNanos) {
+    public long keys(Engine engine, long nowNanos) {
         Taken taken = last;
         return taken != null && taken.sample.rowsRead() >= LARGE_SAMPLE_ROWS && nowNanos - taken.atNanos < REUSE_NANOS
                 ? taken.sample.keys()
@@ -31,7 +31,7 @@ final class KeyEstimate {
     }
 
     /** The same for those that ask all day: any sample is reused, and for longer. */
-    long recentKeys(Engine engine, long nowNanos) {
+    public long recentKeys(Engine engine, long nowNanos) {
         Taken taken = last;
         return taken != null && nowNanos - taken.atNanos < RECENT_NANOS
                 ? taken.sample.keys()

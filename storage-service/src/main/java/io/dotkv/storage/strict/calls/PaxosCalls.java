@@ -1,9 +1,10 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.strict.calls;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
@@ -18,6 +19,9 @@ import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.api.strict.Proposal;
 import io.dotkv.storage.api.strict.ProposalAges;
 import io.dotkv.storage.api.strict.TooManyIdsException;
+import io.dotkv.storage.assigned.ReplicaWrites;
+import io.dotkv.storage.assigned.ShardCall;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaView;
@@ -29,9 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Handles the calls of the protocol for strict keys. Any thread; never blocks. */
-final class PaxosCalls {
+public final class PaxosCalls {
     private static final int DUE_AT_ONCE = 64;
 
     /** Further calls are answered without a wait. */
@@ -39,19 +44,19 @@ final class PaxosCalls {
 
     private final Function<Requests.Read, CompletionStage<Outcome<Row>>> reads;
     private final Quarantine quarantine;
-    private final ReleasedReplicas released;
+    private final Predicate<PartitionId> released;
     private final Semaphore waiting = new Semaphore(MOST_WAITING);
 
-    PaxosCalls(
+    public PaxosCalls(
             Function<Requests.Read, CompletionStage<Outcome<Row>>> reads,
             Quarantine quarantine,
-            ReleasedReplicas released) {
+            Predicate<PartitionId> released) {
         this.reads = reads;
         this.quarantine = quarantine;
         this.released = released;
     }
 
-    static List<Key> dueGroups(StorageState state) {
+    public static List<Key> dueGroups(StorageState state) {
         List<Key> due = new ArrayList<>();
         for (Replica replica : state.held()) {
             long wallMillis = state.found(replica).shard().clock().wallMillis();
@@ -62,7 +67,7 @@ final class PaxosCalls {
         return due;
     }
 
-    CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
+    public CompletionStage<Outcome<PaxosReply>> call(StorageState state, PaxosCall call) {
         if (call.step() instanceof PaxosCall.Probe) {
             return probe();
         }
@@ -77,7 +82,7 @@ final class PaxosCalls {
                 boolean isDrained = call.step() instanceof PaxosCall.Drain
                         && refusal.reason() == Refusal.Reason.NOT_A_REPLICA
                         && state.placement() == call.placement()
-                        && !released.contains(state.partitionOf(call.key()));
+                        && !released.test(state.partitionOf(call.key()));
                 yield CompletableFuture.completedFuture(
                         isDrained
                                 ? Outcome.done(new PaxosReply.Drained(PartitionBallot.NONE, DotSet.EMPTY, own.boot()))

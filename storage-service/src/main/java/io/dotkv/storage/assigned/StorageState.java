@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.assigned;
 
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
@@ -35,20 +35,20 @@ public final class StorageState {
     private final KeyEstimate keyEstimate;
 
     /** What was found for a request. */
-    sealed interface Lookup {}
+    public sealed interface Lookup {}
 
     /** The replica that the request is for, the state under which it was found, and the shard that writes it. */
-    record Found(StorageState state, Replica replica, Shard shard) implements Lookup {
+    public record Found(StorageState state, Replica replica, Shard shard) implements Lookup {
         /** Whether a change names events of this very process that it never issued. */
-        boolean isFromNowhere(DotSet context) {
+        public boolean isFromNowhere(DotSet context) {
             return state.actor != null && replica.localWrites().isFromNowhere(context, state.actor);
         }
     }
 
     /** Why no replica takes the request. */
-    record NotTaken(Refusal refusal) implements Lookup {}
+    public record NotTaken(Refusal refusal) implements Lookup {}
 
-    StorageState(
+    public StorageState(
             Assignment assignment,
             @Nullable Actor actor,
             List<Replica> held,
@@ -68,7 +68,7 @@ public final class StorageState {
         }
     }
 
-    KeyEstimate keyEstimate() {
+    public KeyEstimate keyEstimate() {
         return keyEstimate;
     }
 
@@ -91,7 +91,7 @@ public final class StorageState {
      *
      * @param voting whether only a voting replica will do
      */
-    Lookup find(Key key, long placement, boolean voting) {
+    public Lookup find(Key key, long placement, boolean voting) {
         PartitionId partition = partitioning.partitionOf(key);
         if (!(find(partition) instanceof Found found)) {
             return new NotTaken(notHeld(partition));
@@ -102,23 +102,23 @@ public final class StorageState {
         return voting && !found.replica.reading().voting() ? new NotTaken(notVoting(partition)) : found;
     }
 
-    PartitionId partitionOf(Key key) {
+    public PartitionId partitionOf(Key key) {
         return partitioning.partitionOf(key);
     }
 
     /** The replica of a partition. */
-    Lookup find(PartitionId partition) {
+    public Lookup find(PartitionId partition) {
         Replica replica = replicaOf(partition);
         return replica == null ? new NotTaken(notHeld(partition)) : found(replica);
     }
 
     /** One of the held replicas, as what was found. */
-    Found found(Replica replica) {
+    public Found found(Replica replica) {
         return new Found(this, replica, shards.get(replica.partition().number() % shards.size()));
     }
 
     /** Those of these replicas that each shard writes, in order of shard. */
-    Map<Shard, List<Replica>> byShard(List<Replica> some) {
+    public Map<Shard, List<Replica>> byShard(List<Replica> some) {
         Map<Shard, List<Replica>> shares = new LinkedHashMap<>();
         shards.forEach(shard -> shares.put(shard, new ArrayList<>()));
         some.forEach(replica ->
@@ -127,7 +127,7 @@ public final class StorageState {
     }
 
     @Nullable
-    Replica replicaOf(PartitionId partition) {
+    public Replica replicaOf(PartitionId partition) {
         return partition.number() < replicas.length ? replicas[partition.number()] : null;
     }
 
@@ -137,33 +137,33 @@ public final class StorageState {
     }
 
     /** The clocks of the held ones of these partitions, or of all when there are none. */
-    List<PartitionClock> clocks(Set<PartitionId> partitions) {
+    public List<PartitionClock> clocks(Set<PartitionId> partitions) {
         return held().stream()
                 .filter(replica -> partitions.isEmpty() || partitions.contains(replica.partition()))
                 .map(Replica::partitionClock)
                 .toList();
     }
 
-    Refusal refuse(Refusal.Reason reason, String detail) {
+    public Refusal refuse(Refusal.Reason reason, String detail) {
         refusals.incrementAndGet(reason);
         return new Refusal(reason, placement(), detail);
     }
 
     /** Why this node as a whole does not do something. */
-    Refusal refuseHere(Refusal.Reason reason, String detail) {
+    public Refusal refuseHere(Refusal.Reason reason, String detail) {
         return refuse(reason, "node " + assignment.node() + ": " + detail);
     }
 
-    Refusal damaged(Exception damage) {
+    public Refusal damaged(Exception damage) {
         return refuse(Refusal.Reason.DAMAGED, String.valueOf(damage.getMessage()));
     }
 
-    Refusal stale(long placement) {
+    public Refusal stale(long placement) {
         return stale(placement, placement());
     }
 
     /** @param known what the replica knows, which can be newer than this state */
-    Refusal stale(long placement, long known) {
+    public Refusal stale(long placement, long known) {
         refusals.incrementAndGet(Refusal.Reason.STALE_PLACEMENT);
         long newest = Math.max(known, placement());
         return new Refusal(
@@ -172,34 +172,34 @@ public final class StorageState {
                 "the request was made under layout " + placement + ", this replica is at " + newest);
     }
 
-    Refusal notHeld(PartitionId partition) {
+    public Refusal notHeld(PartitionId partition) {
         return refuse(
                 Refusal.Reason.NOT_A_REPLICA,
                 "node " + assignment.node() + " holds no replica of partition " + partition + " under layout "
                         + placement());
     }
 
-    Refusal notVoting(PartitionId partition) {
+    public Refusal notVoting(PartitionId partition) {
         return refuse(
                 Refusal.Reason.NOT_VOTING,
                 "node " + assignment.node() + " may lack acknowledged writes of partition " + partition
                         + " and is still catching up");
     }
 
-    Refusal retired() {
+    public Refusal retired() {
         return refuse(
                 Refusal.Reason.RETIRED,
                 "the change has an event of an actor that is retired or being retired, and that node "
                         + assignment.node() + " has not got");
     }
 
-    Refusal withoutBoot() {
+    public Refusal withoutBoot() {
         return refuse(
                 Refusal.Reason.NO_ACTOR,
                 "node " + assignment.node() + " has started and waits until the cluster has agreed on its boot");
     }
 
-    Refusal superseded(Actor own) {
+    public Refusal superseded(Actor own) {
         return refuse(
                 Refusal.Reason.NO_ACTOR,
                 "another process has replaced this one as node " + assignment.node() + ": boot " + own.boot()
@@ -210,7 +210,7 @@ public final class StorageState {
      * Whether what this storage confirms counts. Not for a disk of a node that never had a boot: if it were lost now,
      * nobody would know that it had been there.
      */
-    boolean mayConfirm() {
+    public boolean mayConfirm() {
         return actor != null || assignment.formerLife() != 0;
     }
 
@@ -218,21 +218,21 @@ public final class StorageState {
      * Whether others may pull from a replica. Not from one that may be outdated before the boot was agreed on, and
      * with it the floors are known: what it has could be discarded by now.
      */
-    boolean isSource(Replica replica) {
+    public boolean isSource(Replica replica) {
         return actor != null || replica.reading().voting();
     }
 
-    Refusal ownEventsFromNowhere() {
+    public Refusal ownEventsFromNowhere() {
         return refuse(
                 Refusal.Reason.NOT_UNDERSTOOD,
                 "the change names events that node " + assignment.node() + " has not issued");
     }
 
-    Refusal stopping() {
+    public Refusal stopping() {
         return refuse(Refusal.Reason.STOPPING, "the storage of node " + assignment.node() + " is stopping");
     }
 
-    Refusal expired() {
+    public Refusal expired() {
         return refuse(Refusal.Reason.EXPIRED, "the deadline had passed before the request started");
     }
 }

@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.assigned;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Outcome;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A task of a shard with an answer. */
-final class ShardCall<T> implements Task {
+public final class ShardCall<T> implements Task {
     private final StorageState state;
     private final @Nullable Replica replica;
     private final long sizeBytes;
@@ -24,7 +24,7 @@ final class ShardCall<T> implements Task {
     private @Nullable CompletableFuture<Outcome<Boolean>> written;
 
     /** What is done. */
-    interface Body<T> {
+    public interface Body<T> {
         /** Does it on the shard's thread; the answer, or why nothing was done. */
         Outcome<T> run() throws DamagedRowException;
     }
@@ -43,17 +43,18 @@ final class ShardCall<T> implements Task {
      *
      * @param onDamage is told of a key whose row is damaged
      */
-    static <T> ShardCall<T> changing(StorageState.Found found, long sizeBytes, Body<T> body, Consumer<Key> onDamage) {
+    public static <T> ShardCall<T> changing(
+            StorageState.Found found, long sizeBytes, Body<T> body, Consumer<Key> onDamage) {
         return new ShardCall<>(found.state(), found.replica(), sizeBytes, body, onDamage);
     }
 
     /** Looks at replicas between two batches. */
-    static <T> ShardCall<T> reading(StorageState state, Body<T> body) {
+    public static <T> ShardCall<T> reading(StorageState state, Body<T> body) {
         return new ShardCall<>(state, null, 0, body, key -> {});
     }
 
     /** The same for a change that others still have if it is lost. */
-    ShardCall<T> withoutSync(boolean isRepeatable) {
+    public ShardCall<T> withoutSync(boolean isRepeatable) {
         needsSync = !isRepeatable;
         return this;
     }
@@ -63,7 +64,7 @@ final class ShardCall<T> implements Task {
      *
      * @param written is completed when a change that was staged is durable, or has failed
      */
-    ShardCall<T> answeringEarly(CompletableFuture<Outcome<Boolean>> written) {
+    public ShardCall<T> answeringEarly(CompletableFuture<Outcome<Boolean>> written) {
         this.written = written;
         return this;
     }
@@ -85,7 +86,7 @@ final class ShardCall<T> implements Task {
         return needsSync;
     }
 
-    CompletableFuture<Outcome<T>> answer() {
+    public CompletableFuture<Outcome<T>> answer() {
         return answer;
     }
 
