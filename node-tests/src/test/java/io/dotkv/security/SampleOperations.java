@@ -9,6 +9,7 @@ import io.dotkv.replication.api.AnswerSink;
 import io.dotkv.replication.api.AnswerSpace;
 import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BatchOperation;
+import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.Failure;
@@ -20,6 +21,7 @@ import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubJob;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.api.Watch;
 import io.dotkv.storage.api.Mutation;
@@ -52,6 +54,7 @@ final class SampleOperations {
                         restoring(),
                         List.<Operation<?>>of(
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
+                                new CommitCommands(new StagedWrites(), Consistency.ONE, 1, 0, 0),
                                 new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();

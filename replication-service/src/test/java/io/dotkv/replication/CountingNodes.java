@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * storages directly, so the codecs and the transport are left out, and so is what an engine does inside.
  */
 public final class CountingNodes {
+    static final long SYNC_NANOS = 10_000;
+
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
     private final SimulatedTime time = new SimulatedTime(1);
@@ -96,7 +98,7 @@ public final class CountingNodes {
                         time,
                         new SeededRandom(seed),
                         "boot",
-                        new ScheduledWorkers(time, ScheduledWorkers.Pace.of(10_000, 1_000)),
+                        new ScheduledWorkers(time, ScheduledWorkers.Pace.of(SYNC_NANOS, 1_000)),
                         failure -> {
                             throw new AssertionError(failure);
                         }));

@@ -2,15 +2,21 @@ package io.dotkv.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.replication.CountingNodes.Cost;
+import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.storage.api.strict.Transaction;
 import java.util.List;
@@ -19,7 +25,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,7 +47,8 @@ class RequestCostTest {
     private final CountingNodes nodes = new CountingNodes();
 
     RequestCostTest() {
-        nodes.time().runFor(10 * SECOND);
+        // No replica is suspected of lagging any more.
+        nodes.time().runFor(40 * SECOND);
     }
 
     @Test
@@ -66,6 +75,69 @@ class RequestCostTest {
                         id(number),
                         deadline()),
                 new Cost(1, 6, 3_750, 2.7, 33_000));
+    }
+
+    @Test
+    void aSetRunsAtOneReplicaAndWritesOneRowAtEachNode() {
+        assertCost("SET", number -> sets(number, 1, 0, null), new Cost(3, 9, 3_600, 2.1, 22_000));
+    }
+
+    @Test
+    void tenWritesOfAPipelineOrTransactionWaitForAsManySyncsInARowAsOneSet() {
+        long ofOne = syncsInARow(List.of(sets(0, 1, 0, null)));
+
+        assertThat(ofOne).isEqualTo(2);
+        assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(ofOne);
+        assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(ofOne);
+    }
+
+    @Test
+    void theWritesOfAScriptWaitForNoSyncAndItsCommitForAsManyAsOneSet() {
+        StagedWrites staged = new StagedWrites();
+
+        assertThat(syncsInARow(IntStream.range(0, 10)
+                        .mapToObj(number -> sets(number, 1, 7, staged))
+                        .toList()))
+                .isZero();
+        assertThat(staged.all()).hasSize(10);
+        assertThat(syncsInARow(List.of(new CommitCommands(staged, Consistency.QUORUM, 7, 0, deadline()))))
+                .isEqualTo(syncsInARow(List.of(sets(10, 1, 0, null))));
+    }
+
+    @Test
+    void eachNodeRunsAboutAThirdOfTheCommands() {
+        StagedWrites staged = new StagedWrites();
+        run(List.of(sets(0, KEYS, 7, staged)));
+
+        assertThat(staged.all().stream()
+                        .collect(Collectors.groupingBy(StagedWrites.Write::origin, Collectors.counting()))
+                        .values())
+                .hasSize(3)
+                .allSatisfy(percent -> assertThat(percent).isBetween(25L, 42L));
+    }
+
+    /** Only syncs take time here. */
+    private long syncsInARow(List<? extends Operation<?>> steps) {
+        nodes.time().runFor(SECOND / 100);
+        long beganNanos = nodes.time().monotonicNanos();
+        for (Operation<?> step : steps) {
+            CompletableFuture<? extends Result<?>> result =
+                    nodes.api(0).execute(CLIENT, step).toCompletableFuture();
+            var _ = nodes.time().runUntil(result::isDone, SECOND);
+            Object value = result.join().orElseThrow();
+            if (step instanceof RunCommands run) {
+                assertThat((List<?>) value).hasSameSizeAs(run.commands()).allMatch(Result.Done.class::isInstance);
+            }
+        }
+        return (nodes.time().monotonicNanos() - beganNanos) / CountingNodes.SYNC_NANOS;
+    }
+
+    private RunCommands sets(int from, int count, long holder, @Nullable StagedWrites staged) {
+        List<Command> commands = IntStream.range(from, from + count)
+                .mapToObj(number -> Command.of(Verbs.named("set"), key(number), VALUE))
+                .toList();
+        return new RunCommands(
+                commands, Consistency.QUORUM, new CommandId(from, 0), holder, 0, staged, false, deadline());
     }
 
     private Operation<?> put(int number) {

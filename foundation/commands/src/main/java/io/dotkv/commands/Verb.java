@@ -2,7 +2,9 @@ package io.dotkv.commands;
 
 import io.dotkv.kernel.Bytes;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** What can be done with one key. Each verb exists once, in {@link Verbs}. */
 public final class Verb {
@@ -42,6 +44,7 @@ public final class Verb {
     private final Function<List<Bytes>, Behavior> behavior;
     private final Events events;
     private final Handler handler;
+    private @Nullable Latching latching;
 
     private Verb(String name, int arity, Function<List<Bytes>, Behavior> behavior, Events events, Handler handler) {
         this.name = name;
@@ -66,8 +69,16 @@ public final class Verb {
         return new Verb(name, arity, behavior, events, handler);
     }
 
-    static Verb latch(String name, Handler handler) {
-        return new Verb(name, 2, _ -> Behavior.LATCHES, Events.NONE, handler);
+    /** The storage runs such a verb itself. */
+    static Verb latch(String name, Latching.Action action, Latching.Target target) {
+        Verb verb = new Verb(name, -2, _ -> Behavior.LATCHES, Events.NONE, (_, _) -> Reply.OK);
+        verb.latching = new Latching(action, target);
+        return verb;
+    }
+
+    /** Of a {@linkplain Command#isLatchOperation latch operation}. */
+    public Latching latching() {
+        return Objects.requireNonNull(latching);
     }
 
     /** In lower case. A name that begins with a dot is for DotKV's own use, and Redis clients cannot send it. */

@@ -10,16 +10,46 @@ import org.jspecify.annotations.Nullable;
 public final class Verbs {
 
     /** Takes or renews the latch of its key, for a transaction, and replies with the replica's wall time. */
-    public static final Verb HOLD = Verb.latch(".hold", (_, slot) -> Reply.of(slot.nowMillis()));
+    public static final Verb HOLD = Verb.latch(".hold", Latching.Action.HOLD, Latching.Target.KEY);
 
     /** The same with the latch of the key's {@code {tag}}, or of the key if it has none. */
-    public static final Verb HOLD_TAG = Verb.latch(".holdtag", (_, _) -> Reply.OK);
+    public static final Verb HOLD_TAG = Verb.latch(".holdtag", Latching.Action.HOLD, Latching.Target.TAG);
 
     /** Gives up the latch of its key. */
-    public static final Verb RELEASE = Verb.latch(".release", (_, _) -> Reply.OK);
+    public static final Verb RELEASE = Verb.latch(".release", Latching.Action.RELEASE, Latching.Target.KEY);
 
     /** Gives up the latch that {@link #HOLD_TAG} took. */
-    public static final Verb RELEASE_TAG = Verb.latch(".releasetag", (_, _) -> Reply.OK);
+    public static final Verb RELEASE_TAG = Verb.latch(".releasetag", Latching.Action.RELEASE, Latching.Target.TAG);
+
+    /** Takes the one latch that scripts share to avoid deadlocks. Its key serves only the check of roles. */
+    public static final Verb HOLD_COMMON = Verb.latch(".holdcommon", Latching.Action.HOLD, Latching.Target.COMMON);
+
+    /** Gives up the latch that {@link #HOLD_COMMON} took. */
+    public static final Verb RELEASE_COMMON =
+            Verb.latch(".releasecommon", Latching.Action.RELEASE, Latching.Target.COMMON);
+
+    /**
+     * Takes the latch of its key if that is free, and replies with the storage's number of shards. Otherwise replies
+     * nil.
+     */
+    public static final Verb TRY_HOLD = Verb.latch(".tryhold", Latching.Action.TRY_HOLD, Latching.Target.KEY);
+
+    /**
+     * Renews the latch of its key, and leaves its argument there as a note. If another transaction holds the latch, it
+     * replies with that transaction's note instead. It never waits.
+     */
+    public static final Verb RENEW = Verb.latch(".renew", Latching.Action.RENEW, Latching.Target.KEY);
+
+    /** The same for the latch that {@link #HOLD_TAG} took. */
+    public static final Verb RENEW_TAG = Verb.latch(".renewtag", Latching.Action.RENEW, Latching.Target.TAG);
+
+    public static final int MAX_NOTE_BYTES = 128;
+
+    /**
+     * Waits until a staged change of its key is durable, and replies with the storage's number of shards. Replies nil
+     * if the replica has restarted since it staged the change.
+     */
+    public static final Verb CONFIRM = Verb.reader(".confirm", 3, (_, _) -> Reply.NIL);
 
     /**
      * Replies with {@link io.dotkv.kernel.collections.KeyState#version}. The database adds a stamp, which tells of
@@ -32,7 +62,8 @@ public final class Verbs {
 
     static {
         Stream.of(
-                        List.of(HOLD, HOLD_TAG, RELEASE, RELEASE_TAG, VERSION),
+                        List.of(HOLD, HOLD_TAG, HOLD_COMMON, TRY_HOLD, RENEW, RENEW_TAG),
+                        List.of(RELEASE, RELEASE_TAG, RELEASE_COMMON, CONFIRM, VERSION),
                         TransferVerbs.ALL,
                         KeyVerbs.ALL,
                         StringVerbs.ALL,

@@ -109,6 +109,20 @@ public final class Bus implements AutoCloseable {
         return new Published(receivers, room);
     }
 
+    /** Whether a message would be refused at present. */
+    public boolean isOverloaded() {
+        return unsent.isExceeded();
+    }
+
+    /** How many would get a message on this topic, in the whole cluster. */
+    public int receivers(Topic topic) {
+        int receivers = local.receivers(topic);
+        for (BusSession session : service.sessions()) {
+            receivers += session.receivers(topic);
+        }
+        return receivers;
+    }
+
     /** Sends a message without a payload to the other nodes only, if there is room. */
     public void signal(Topic topic) {
         for (BusSession session : service.sessions()) {

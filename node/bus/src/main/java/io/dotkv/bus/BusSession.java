@@ -118,14 +118,19 @@ final class BusSession {
 
     /** Sends a message if the node wants it. Returns how many listeners it has there. */
     int offer(Topic topic, Bytes payload) {
-        int receivers = 0;
-        for (int listeners : interests.matching(topic)) {
-            receivers += listeners;
-        }
+        int receivers = receivers(topic);
         if (receivers == 0 || !enqueue(topic, payload)) {
             return 0;
         }
         drain();
+        return receivers;
+    }
+
+    int receivers(Topic topic) {
+        int receivers = 0;
+        for (int listeners : interests.matching(topic)) {
+            receivers += listeners;
+        }
         return receivers;
     }
 

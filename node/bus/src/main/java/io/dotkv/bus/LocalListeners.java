@@ -114,4 +114,12 @@ final class LocalListeners {
         }
         return receivers;
     }
+
+    int receivers(Topic topic) {
+        int receivers = 0;
+        for (Listeners among : table.matching(topic)) {
+            receivers += among.all.size();
+        }
+        return receivers;
+    }
 }

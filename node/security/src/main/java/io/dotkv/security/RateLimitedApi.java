@@ -16,7 +16,9 @@ record RateLimitedApi(AccessControl control, ClientApi next) implements ClientAp
 
     @Override
     public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
-        if (context.caller() instanceof Login login && !(operation instanceof Operation.Session)) {
+        if (context.caller() instanceof Login login
+                && !(operation instanceof Operation.Session)
+                && !operation.isFollowUp()) {
             User user = login.caller().user();
             try {
                 login.bytes().requireRoom();

@@ -26,6 +26,7 @@ public sealed interface Operation<R>
                 Operation.Authorize,
                 Operation.Invalid,
                 RunCommands,
+                CommitCommands,
                 BatchOperation,
                 StrictOperation,
                 LockOperation,
@@ -38,6 +39,11 @@ public sealed interface Operation<R>
 
     /** Whether it waits or streams for as long as its client likes, and so can outlive the client's roles. */
     default boolean lasts() {
+        return false;
+    }
+
+    /** Whether it only keeps or finishes what earlier operations have begun. A user's limits do not stop it. */
+    default boolean isFollowUp() {
         return false;
     }
 

@@ -5,6 +5,7 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands on ordinary keys, in order. Each runs atomically at the preferred replica of its key, and its change is
@@ -20,6 +21,8 @@ import java.util.List;
  *     them
  * @param instantMillis the wall time at which the commands take place, so that no key expires between those of a
  *     transaction; 0 for the present time of each replica
+ * @param staged null if the results wait until the changes have reached the level. Otherwise a result may come as soon
+ *     as its command has run. The change is then added here, and counts only after {@link CommitCommands}
  * @param mayBeRetry whether the client chose the id, and may have sent it before
  */
 public record RunCommands(
@@ -28,6 +31,7 @@ public record RunCommands(
         CommandId id,
         long holder,
         long instantMillis,
+        @Nullable StagedWrites staged,
         boolean mayBeRetry,
         long deadlineNanos)
         implements Operation<List<Result<Executed>>> {
@@ -45,7 +49,12 @@ public record RunCommands(
             long holder,
             boolean mayBeRetry,
             long deadlineNanos) {
-        this(commands, level, id, holder, 0, mayBeRetry, deadlineNanos);
+        this(commands, level, id, holder, 0, null, mayBeRetry, deadlineNanos);
+    }
+
+    /** Other commands on the same terms. */
+    public RunCommands with(List<Command> others, CommandId firstId, long otherHolder) {
+        return new RunCommands(others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, deadlineNanos);
     }
 
     @Override
@@ -66,5 +75,13 @@ public record RunCommands(
     @Override
     public String requestId() {
         return id.toString();
+    }
+
+    @Override
+    public boolean isFollowUp() {
+        return holder != 0
+                && commands.stream()
+                        .allMatch(command -> command.isLatchOperation()
+                                && !command.verb().latching().takes());
     }
 }

@@ -2,9 +2,6 @@ package io.dotkv.replication.command;
 
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,19 +28,9 @@ final class CommandRoute {
     private @Nullable NodeId doubted;
     private int doubtful;
 
-    /** The replica for a command; null if none can run it now. */
-    @Nullable
-    ReplicaClient choose(Topology topology, PartitionId partition, Command command) {
-        for (ReplicaClient replica : topology.ranked(partition)) {
-            if (replica.isReachable() && !passed.contains(replica.node()) && mayRunAt(replica.node(), command)) {
-                return replica;
-            }
-        }
-        return null;
-    }
-
+    /** Whether a replica is not passed over, and cannot apply the command a second time without remedy. */
     boolean mayRunAt(NodeId node, Command command) {
-        return doubtful == 0 || node.equals(doubted) || command.isRepeatable();
+        return !passed.contains(node) && (doubtful == 0 || node.equals(doubted) || command.isRepeatable());
     }
 
     /** Whether a replica is to run commands although it may lack elements: no other has done better. */

@@ -130,7 +130,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     }
 
     @Override
-    void carryOut(ReadEffect effect) {
+    protected void carryOut(ReadEffect effect) {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
                 replicas[replica].read(

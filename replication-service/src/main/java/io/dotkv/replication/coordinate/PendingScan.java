@@ -143,7 +143,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     @Override
-    void carryOut(ScanEffect effect) {
+    protected void carryOut(ScanEffect effect) {
         switch (effect) {
             case ScanEffect.Fetch fetch -> fetch(fetch);
             case ScanEffect.Answer(List<KeyedRow> rows, Optional<Key> after) -> answer(page(rows, after));

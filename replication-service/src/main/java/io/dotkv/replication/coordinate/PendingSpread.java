@@ -2,116 +2,167 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.types.Update;
-import io.dotkv.replication.api.AppliedWrite;
-import io.dotkv.replication.api.ContextToken;
-import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.RunCommands;
-import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the change of a command to the other replicas, until its level is reached. The change has its dots, so it can
- * be sent any number of times: after a failure all replicas get it again, under the newest layout.
- *
- * <p>Answers come on any thread.
+ * The shell of one {@link DeltaSpread}, which begins the next round if one is needed. It is part of an admitted
+ * request, and that request watches the deadline.
  */
-public final class PendingSpread {
+public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Stands for the command in a coordination, which asks nobody to assign it a dot. */
-    private static final Mutation<ContextToken> ASSIGNED = new Mutation.Typed<>(Update.renewal(0));
+    private final SpreadRequest request;
+    private final WriteTargets targets;
+    private final DeltaSpread spread;
+    private final Consumer<Result<Copies>> onEnd;
 
-    private final Operation.Write write;
-    private final StampedWrite made;
-    private final RequestPorts port;
-    private final Consumer<Result<Integer>> onEnd;
-    private final long giveUpNanos;
+    /** Replicas take the delta until then, even if the client has less time. */
+    private final long untilNanos;
 
-    /** @param onEnd is told once how many replicas have confirmed the change, or that its outcome is unknown */
-    public PendingSpread(
-            Delta delta, String requestId, RunCommands of, RequestPorts port, Consumer<Result<Integer>> onEnd) {
-        this.write = new Operation.Write(delta.key(), ASSIGNED, of.level(), requestId, of.deadlineNanos());
-        this.made = new StampedWrite(delta, 0, false);
-        this.port = port;
+    private volatile @Nullable Result<Copies> failure;
+    private volatile @Nullable PendingSpread next;
+    private volatile boolean isGivenUp;
+
+    /** @param onEnd is told once, on any thread */
+    PendingSpread(
+            SpreadRequest request, WriteTargets targets, RunningCoordination<?> owner, Consumer<Result<Copies>> onEnd) {
+        super(owner);
+        this.request = request;
+        this.targets = targets;
         this.onEnd = onEnd;
-        this.giveUpNanos = of.deadlineNanos() - 2 * AGAIN_NANOS;
+        this.spread = new DeltaSpread(
+                request,
+                targets.candidates(),
+                targets.topology().agreement().state().version());
+        long enoughNanos =
+                port.clock().monotonicNanos() + port.settings().timing().spreadNanos();
+        this.untilNanos = enoughNanos - request.deadlineNanos() > 0 ? enoughNanos : request.deadlineNanos();
     }
 
-    /** @param fence with which the replica of this node has made the change durable */
-    public void start(Topology topology, NodeId origin, long fence) {
-        new Round(topology).decide(coordination -> coordination.executed(made, origin, fence));
+    /** @param topology one that was known before the delta was confirmed anywhere */
+    public PendingSpread(
+            SpreadRequest request, Topology topology, RunningCoordination<?> owner, Consumer<Result<Copies>> onEnd) {
+        this(
+                request,
+                WriteTargets.of(
+                        topology,
+                        request.write().delta().key(),
+                        request.level(),
+                        request.onFailure() == SpreadRequest.OnFailure.USE_FALLBACKS),
+                owner,
+                onEnd);
     }
 
-    private Round again() {
-        return new Round(Objects.requireNonNull(port.topology().get()));
+    /** See {@link DeltaSpread#start}. */
+    void start(int origin, long reachable) {
+        decide(() -> spread.start(origin, reachable));
     }
 
-    private final class Round {
+    /** See {@link DeltaSpread#startDurable}. */
+    public void startDurable(NodeId origin, long fence) {
+        decide(() -> spread.startDurable(origin, fence));
+    }
 
-        private final Topology topology;
-        private final ReplicaClient[] replicas;
-        private final WriteCoordination coordination;
+    void applied(int replica, Outcome<Confirmation> outcome) {
+        targets.topology().saw(outcome);
+        decide(() -> spread.applied(replica, outcome));
+        closed();
+    }
 
-        Round(Topology topology) {
-            PartitionId partition = topology.partitionOf(write.key());
-            this.topology = topology;
-            this.replicas = topology.preferred(partition);
-            this.coordination = new WriteCoordination(
-                    write,
-                    topology.candidates(partition, replicas, write.level()),
-                    partition,
-                    topology.tokens(),
-                    topology.agreement().state().version());
+    /** Ends with what is known by now. */
+    void giveUp() {
+        for (PendingSpread round = this; round != null; round = round.next) {
+            round.isGivenUp = true;
+            round.decide(round.spread::expired);
         }
+    }
 
-        void decide(Function<WriteCoordination, List<WriteEffect>> decision) {
-            List<WriteEffect> effects;
-            synchronized (this) {
-                effects = decision.apply(coordination);
-            }
-            effects.forEach(this::carryOut);
+    @Override
+    protected void carryOut(SpreadEffect effect) {
+        switch (effect) {
+            case SpreadEffect.Apply(int replica, Delta delta) -> apply(replica, delta);
+            case SpreadEffect.Keep(int replica, Delta delta) -> keep(replica, delta);
+            case SpreadEffect.Unconfirmed(int replica) ->
+                port.unconfirmed(targets.replicas().get(replica));
+            case SpreadEffect.AskAgain(long fence) -> beginRound(round -> round.askAgain(fence));
+            case SpreadEffect.End(Result<Copies> result) -> endOrPause(result);
         }
+    }
 
-        private void carryOut(WriteEffect effect) {
-            switch (effect) {
-                case WriteEffect.Apply(int replica, Delta delta) -> apply(replica, delta);
-                case WriteEffect.Unconfirmed(int replica) -> port.unconfirmed(replicas[replica]);
-                case WriteEffect.AskAgain doubted -> again().decide(next -> next.askAgain(doubted));
-                case WriteEffect.Answer(Result<AppliedWrite> answer) -> answered(answer);
-                case WriteEffect.Mutate _, WriteEffect.Keep _ ->
-                    throw new IllegalStateException("the change has its dots, and no fallbacks");
-            }
-        }
+    private void apply(int replica, Delta delta) {
+        Requests.Apply apply =
+                new Requests.Apply(targets.topology().placement(), delta, request.requestId(), untilNanos);
+        targets.replicas().get(replica).apply(apply, outcome -> applied(replica, outcome));
+    }
 
-        private void apply(int replica, Delta delta) {
-            replicas[replica].apply(
-                    new Requests.Apply(topology.placement(), delta, write.requestId(), write.deadlineNanos()),
-                    outcome -> {
-                        topology.saw(outcome);
-                        decide(running -> running.applied(replica, outcome));
-                    });
-        }
+    private void keep(int replica, Delta delta) {
+        Topology.Fallback fallback = Objects.requireNonNull(targets.fallbacks().get(replica));
+        NodeId absent = targets.replicas().get(replica).node();
+        int number = targets.topology().agreement().numberOf(absent).orElseThrow();
+        Requests.KeepHint hint =
+                new Requests.KeepHint(fallback.registration(), number, delta, request.requestId(), untilNanos);
+        fallback.keeper().keepHint(hint, outcome -> {
+            decide(() -> spread.kept(replica, outcome));
+            closed();
+        });
+    }
 
-        private void answered(Result<AppliedWrite> answer) {
-            if (answer instanceof Result.Done
-                    || giveUpNanos - port.clock().monotonicNanos() <= 0
-                    || port.admission().isClosed()) {
-                onEnd.accept(answer.map(applied -> applied.acknowledgedBy().size()));
-            } else {
-                port.timers().run(() -> again().decide(next -> next.goOn(made, List.of())), AGAIN_NANOS);
-            }
+    private boolean resends() {
+        return request.onFailure() == SpreadRequest.OnFailure.RESEND;
+    }
+
+    private void endOrPause(Result<Copies> result) {
+        long pauseNanos = targets.topology().isOutdated() ? LOOK_NANOS : RESEND_NANOS;
+        if (result instanceof Result.Done
+                || !(resends() || targets.topology().isOutdated())
+                || isGivenUp
+                || port.admission().isClosed()
+                || request.deadlineNanos() - port.clock().monotonicNanos() <= 2 * pauseNanos) {
+            onEnd.accept(result);
+            closed();
+        } else {
+            failure = result;
+            port.timers().set(this, port.clock().monotonicNanos() + pauseNanos);
         }
+    }
+
+    /** The pause after a failed round is over. */
+    @Override
+    protected void ring() {
+        if (!resends() && newest().placement() <= targets.topology().placement()) {
+            endOrPause(Objects.requireNonNull(failure));
+            return;
+        }
+        DeltaSpread.Progress progress;
+        synchronized (this) {
+            progress = spread.progress();
+        }
+        beginRound(round -> round.resume(progress));
+    }
+
+    private Topology newest() {
+        return Objects.requireNonNull(port.topology().get());
+    }
+
+    private void beginRound(Function<DeltaSpread, List<SpreadEffect>> first) {
+        PendingSpread round = new PendingSpread(request, newest(), this, onEnd);
+        round.decide(() -> first.apply(round.spread));
+        next = round;
+        if (isGivenUp) {
+            round.giveUp();
+        }
+        closed();
     }
 }

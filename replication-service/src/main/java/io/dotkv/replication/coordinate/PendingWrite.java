@@ -1,19 +1,15 @@
 package io.dotkv.replication.coordinate;
 
-import com.google.common.collect.Maps;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.replication.route.Topology.Fallback;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.MutationListener;
@@ -21,8 +17,6 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -35,11 +29,11 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     private final Operation.Write write;
     private final Mutation<DotSet> mutation;
     private final Topology topology;
-    private final ReplicaClient[] replicas;
-    private final Map<Integer, Fallback> fallbacks;
+    private final WriteTargets targets;
+    private final List<ReplicaClient> replicas;
     private final WriteCoordination coordination;
-    private final long spreadUntilNanos;
     private final CompletableFuture<Result<AppliedWrite>> result = new CompletableFuture<>();
+    private volatile @Nullable PendingSpread spread;
     private volatile int coordinator;
     private volatile boolean givenUp;
     private volatile @Nullable NodeId onlyCoordinator;
@@ -50,25 +44,10 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
         this.write = write;
         this.mutation = mutation;
         this.topology = topology;
-        long enoughNanos =
-                port.clock().monotonicNanos() + port.settings().timing().spreadNanos();
-        this.spreadUntilNanos = enoughNanos - write.deadlineNanos() > 0 ? enoughNanos : write.deadlineNanos();
-        PartitionId partition = topology.partitionOf(write.key());
-        span.set("dotkv.partition", partition.number());
-        this.replicas = topology.preferred(partition);
-        Candidates candidates = topology.candidates(partition, replicas, write.level());
-        this.fallbacks = write.isSloppy() && !candidates.writes().isReachedBy(candidates.reachable())
-                ? topology.fallbacks(partition, replicas)
-                : Map.of();
-        this.coordination = new WriteCoordination(
-                write,
-                fallbacks.isEmpty()
-                        ? candidates
-                        : candidates.with(Maps.transformValues(
-                                fallbacks, fallback -> fallback.keeper().node())),
-                partition,
-                topology.tokens(),
-                topology.agreement().state().version());
+        this.targets = WriteTargets.of(topology, write.key(), write.level(), write.isSloppy());
+        this.replicas = targets.replicas();
+        this.coordination = new WriteCoordination(write, targets.candidates(), targets.partition(), topology.tokens());
+        span.set("dotkv.partition", targets.partition().number());
     }
 
     /** The stage may be cancelled, by a caller that has given the write up: what is not begun then never will be. */
@@ -96,8 +75,13 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     @Override
     public void ended(Outcome<Confirmation> outcome) {
         topology.saw(outcome);
-        replicas[coordinator].mutated();
-        decide(() -> coordination.ended(outcome));
+        replicas.get(coordinator).mutated();
+        PendingSpread sending = spread;
+        if (sending == null) {
+            decide(() -> coordination.ended(outcome));
+        } else {
+            sending.applied(coordinator, outcome);
+        }
         closed();
     }
 
@@ -108,84 +92,59 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     @Override
     protected void ring() {
-        decide(coordination::expired);
-    }
-
-    private void applied(int replica, Outcome<Confirmation> outcome) {
-        topology.saw(outcome);
-        decide(() -> coordination.applied(replica, outcome));
-        closed();
-    }
-
-    @Override
-    void carryOut(WriteEffect effect) {
-        switch (effect) {
-            case WriteEffect.Mutate(int replica) -> mutate(replica);
-            case WriteEffect.Apply(int replica, Delta delta) ->
-                replicas[replica].apply(
-                        new Requests.Apply(topology.placement(), delta, write.requestId(), spreadUntilNanos),
-                        outcome -> applied(replica, outcome));
-            case WriteEffect.Keep(int replica, Delta delta) -> keep(replica, delta);
-            case WriteEffect.Answer(Result<AppliedWrite> answer) -> answer(answer);
-            case WriteEffect.AskAgain doubted -> askAgain(doubted);
-            case WriteEffect.Unconfirmed(int replica) -> port.unconfirmed(replicas[replica]);
+        PendingSpread sending = spread;
+        if (sending == null) {
+            decide(coordination::expired);
+        } else {
+            sending.giveUp();
         }
     }
 
-    private void keep(int replica, Delta delta) {
-        Fallback fallback = Objects.requireNonNull(fallbacks.get(replica));
-        fallback.keeper()
-                .keepHint(
-                        new Requests.KeepHint(
-                                fallback.registration(),
-                                topology.agreement()
-                                        .numberOf(replicas[replica].node())
-                                        .orElseThrow(),
-                                delta,
-                                write.requestId(),
-                                spreadUntilNanos),
-                        outcome -> {
-                            decide(() -> coordination.kept(replica, outcome));
-                            closed();
-                        });
+    @Override
+    protected void carryOut(WriteEffect effect) {
+        switch (effect) {
+            case WriteEffect.Mutate(int replica) -> mutate(replica);
+            case WriteEffect.Spread(StampedWrite made, int origin, long reachable) -> spread(made, origin, reachable);
+            case WriteEffect.Answer(Result<AppliedWrite> answer) -> answer(answer);
+        }
+    }
+
+    private void spread(StampedWrite made, int origin, long reachable) {
+        SpreadRequest request = new SpreadRequest(
+                made,
+                write.level(),
+                write.requestId(),
+                write.deadlineNanos(),
+                write.isSloppy() ? SpreadRequest.OnFailure.USE_FALLBACKS : SpreadRequest.OnFailure.REPORT,
+                () -> FailureMessages.subject(write));
+        PendingSpread sending =
+                new PendingSpread(request, targets, this, copies -> decide(() -> coordination.spread(copies)));
+        sending.opened(); // The call to the origin.
+        spread = sending;
+        sending.start(origin, reachable);
     }
 
     private void mutate(int replica) {
         coordinator = replica;
-        replicas[replica].mutate(
-                new Requests.Mutate(
-                        topology.placement(), write.key(), mutation, write.requestId(), write.deadlineNanos()),
-                this);
+        replicas.get(replica)
+                .mutate(
+                        new Requests.Mutate(
+                                topology.placement(), write.key(), mutation, write.requestId(), write.deadlineNanos()),
+                        this);
     }
 
-    private void askAgain(WriteEffect.AskAgain doubted) {
-        PendingWrite again = new PendingWrite(write, mutation, topology, port);
-        replyBy(result, () -> again.start(() -> again.coordination.askAgain(doubted)));
-    }
-
-    /** Under a newer layout: with the dot that it has got, if it has one. */
-    private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer, Result<AppliedWrite> failed) {
+    /** Begins a write that has no dot again, under a newer layout. */
+    private CompletionStage<Result<AppliedWrite>> beginAgain(Topology newer) {
         PendingWrite again = new PendingWrite(write, mutation, newer, port);
-        StampedWrite made = coordination.assignment();
-        if (made != null) {
-            again.coordination.inherit(coordination);
-        }
         NodeId only = onlyCoordinator;
-        if (only != null && made == null) {
-            return again.startAt(only);
-        }
-        return made != null
-                        && failed instanceof Result.Unknown<AppliedWrite>(Failure failure)
-                        && failure.detail() instanceof Failure.Progress progress
-                ? again.start(() -> again.coordination.goOn(made, progress.acknowledgedBy()))
-                : mutation.dependsOnState() ? again.startAfterRead() : again.start();
+        return only != null ? again.startAt(only) : mutation.dependsOnState() ? again.startAfterRead() : again.start();
     }
 
     /** Begins a write that only the replica of this node may coordinate. */
     public CompletionStage<Result<AppliedWrite>> startAt(NodeId node) {
         onlyCoordinator = node;
-        long eligible = IntStream.range(0, replicas.length)
-                .filter(index -> replicas[index].node().equals(node))
+        long eligible = IntStream.range(0, replicas.size())
+                .filter(index -> replicas.get(index).node().equals(node))
                 .mapToLong(index -> 1L << index)
                 .sum();
         return start(() -> coordination.startAt(eligible));
@@ -198,7 +157,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 return replica;
             }
         }
-        return replicas[0];
+        return replicas.get(0);
     }
 
     /** Begins when something else has ended, however it ends. */
@@ -231,19 +190,21 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     private void startWith(JoinedRow read) {
-        int first = IntStream.range(0, replicas.length)
-                .filter(index -> read.answeredBy().contains(replicas[index].node()))
+        int first = IntStream.range(0, replicas.size())
+                .filter(index -> read.answeredBy().contains(replicas.get(index).node()))
                 .findFirst()
                 .orElse(0);
         Delta state = ReadCoordination.repair(write.key(), read.row());
-        replicas[first].apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
-            topology.saw(outcome);
-            var _ = start(() -> outcome instanceof Outcome.Done<Confirmation>
-                    ? coordination.startAt(1L << first)
-                    : coordination.fail(new Failure(
-                            Failure.Reason.REFUSED_BY_REPLICAS,
-                            FailureMessages.subject(write) + " was not done: " + outcome.trouble() + ". Retry.")));
-        });
+        replicas.get(first)
+                .apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
+                    topology.saw(outcome);
+                    var _ = start(() -> outcome instanceof Outcome.Done<Confirmation>
+                            ? coordination.startAt(1L << first)
+                            : coordination.fail(new Failure(
+                                    Failure.Reason.REFUSED_BY_REPLICAS,
+                                    FailureMessages.subject(write) + " was not done: " + outcome.trouble()
+                                            + ". Retry.")));
+                });
     }
 
     private Result<AppliedWrite> explained(Result<AppliedWrite> failed) {
@@ -257,14 +218,14 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
     }
 
     private void answer(Result<AppliedWrite> answer) {
-        if (answer instanceof Result.Done) {
+        if (spread != null) {
             reply(result, answer, write.sizeBytes());
         } else {
             replyFailed(
                     result,
                     topology,
                     new LayoutRetry.Otherwise<>(explained(answer), write.sizeBytes(), write.deadlineNanos()),
-                    newer -> beginAgain(newer, answer));
+                    this::beginAgain);
         }
     }
 }

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  * <p>Answers come on any thread. Only the decision is made under the lock, effects are carried out outside of it. The
  * request is open until its answer was given and each call that it began has ended.
  */
-abstract class RunningCoordination<E> extends Timers.Alarm {
-    final RequestPorts port;
+public abstract class RunningCoordination<E> extends Timers.Alarm {
+    protected final RequestPorts port;
     final Span span;
     private final Span parent = Span.current();
     private long heldBytes;
@@ -25,21 +25,28 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
     private boolean answered;
 
     /** An effect that begins a call, whose end {@link #closed()} tells. */
-    interface Call {}
+    public interface Call {}
 
     /** An effect that answers the request, which {@link #closed()} tells, too. */
-    interface Reply {}
+    public interface Reply {}
 
     /** @param name of its span, which ends with the answer */
-    RunningCoordination(String name, RequestPorts port) {
+    protected RunningCoordination(String name, RequestPorts port) {
         this.span = parent.child(name);
         this.port = port;
     }
 
-    abstract void carryOut(E effect);
+    /** A part of a request that is still open. It has the owner's span, and the node waits for it when it stops. */
+    RunningCoordination(RunningCoordination<?> owner) {
+        this.span = owner.span;
+        this.port = owner.port;
+        port.admission().again();
+    }
+
+    protected abstract void carryOut(E effect);
 
     /** Whether the answer of a replica may be held in memory, with so many bytes more. Under the lock. */
-    final boolean hold(long moreBytes) {
+    protected final boolean hold(long moreBytes) {
         if (!port.admission().grow(moreBytes, heldBytes)) {
             return false;
         }
@@ -48,7 +55,7 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
     }
 
     /** Answers the request, which was admitted with so many bytes. */
-    final <T> void reply(CompletableFuture<T> result, T answer, long sizeBytes) {
+    protected final <T> void reply(CompletableFuture<T> result, T answer, long sizeBytes) {
         port.timers().stop(this);
         port.admission().leave(sizeBytes);
         span.end();
@@ -82,19 +89,8 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
         closed();
     }
 
-    /** Leaves the answer to another coordination, which takes over the admission. */
-    final <T> void replyBy(CompletableFuture<T> result, Supplier<CompletionStage<T>> other) {
-        port.timers().stop(this);
-        port.admission().again();
-        span.end();
-        try (var _ = parent.enter()) {
-            HeldRequest.relay(other.get(), result);
-        }
-        closed();
-    }
-
     /** Takes a decision and carries it out. */
-    final void decide(Supplier<List<E>> decision) {
+    protected final void decide(Supplier<List<E>> decision) {
         List<E> effects;
         synchronized (this) {
             effects = decided(decision);
@@ -103,7 +99,7 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
     }
 
     /** Takes a decision, sets the alarm unless the request is answered by it or was before, and carries it out. */
-    final void decide(Supplier<List<E>> decision, long alarmNanos) {
+    protected final void decide(Supplier<List<E>> decision, long alarmNanos) {
         List<E> effects;
         synchronized (this) {
             effects = decided(decision);
@@ -115,6 +111,9 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
     }
 
     private void carryOutAll(List<E> effects) {
+        if (effects.isEmpty()) {
+            return;
+        }
         try (var _ = span.enter()) {
             effects.forEach(this::carryOut);
         }
@@ -129,8 +128,13 @@ abstract class RunningCoordination<E> extends Timers.Alarm {
         return effects;
     }
 
+    /** Counts a call that was not begun by an effect. */
+    final synchronized void opened() {
+        open++;
+    }
+
     /** A call has ended, or the answer was given. */
-    final void closed() {
+    protected final void closed() {
         long freedBytes;
         synchronized (this) {
             if (--open > 0) {

@@ -8,6 +8,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.replication.api.AppliedWrite;
+import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
 import io.dotkv.replication.api.Operation;
@@ -27,8 +28,7 @@ import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
-import io.dotkv.replication.command.LagCheck;
-import io.dotkv.replication.command.PendingCommands;
+import io.dotkv.replication.command.CommandRequests;
 import io.dotkv.replication.coordinate.ContentRead;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.JoinedRow;
@@ -78,7 +78,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final @Nullable OwnStorage own;
     private final LocalReplicationAdmin admin;
     private final FallbackProposer fallbacks;
-    private final LagCheck lag;
+    private final CommandRequests commands;
     private final StrictKeys strict;
     private final Feeds feeds;
     private final Subscription watch;
@@ -117,7 +117,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own);
-        this.lag = new LagCheck(requests, this.own == null ? (_, _, _) -> false : this.own::mayLag);
+        this.commands = new CommandRequests(requests, this.own == null ? (_, _, _) -> false : this.own::mayLag);
         this.fallbacks = new FallbackProposer(cluster);
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict);
@@ -230,8 +230,13 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     /** Runs commands on ordinary keys. */
-    public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands commands) {
-        return PendingCommands.start(commands, requests, lag);
+    public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands operation) {
+        return commands.run(operation);
+    }
+
+    /** Brings the staged changes of commands to their level. */
+    public CompletionStage<Result<Integer>> commit(CommitCommands operation) {
+        return commands.commit(operation);
     }
 
     /** @param view what the client gets of a row */

@@ -57,6 +57,7 @@ public final class ReplicaClient {
     private volatile boolean heard;
     private volatile long changedNanos;
     private volatile int lookedState;
+    private volatile int shards;
 
     ReplicaClient(NodeId node, Storage storage, boolean own, ReplicationSettings.Calls settings) {
         this.node = node;
@@ -173,6 +174,15 @@ public final class ReplicaClient {
     /** For how long it has been as it is. */
     public long unchangedForNanos(long nowNanos) {
         return nowNanos - changedNanos;
+    }
+
+    /** How many shards the storage has said that it has; 0 if it has not said so yet. */
+    public int shards() {
+        return shards;
+    }
+
+    public void shards(int count) {
+        shards = count;
     }
 
     public int unanswered() {

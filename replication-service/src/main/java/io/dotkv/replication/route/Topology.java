@@ -101,15 +101,17 @@ public final class Topology {
         int[] members = layout().placementOf(partition).readers().clone();
         Arrays.sort(members);
         List<NodeId> nodes = new ArrayList<>(layout().named(members));
-        if (members.length < agreement.state().members().size()) {
+        if (supports(Feature.SHARED_COMMANDS)
+                || members.length < agreement.state().members().size()) {
             Collections.rotate(nodes, partition.number());
         }
         return nodes.stream().map(this::replica).toList();
     }
 
     /**
-     * The replicas that can run commands, in an order that is the same at all nodes. Where every member has every
-     * partition, one comes first for all, so that a pipeline of commands is one call. Otherwise they take turns.
+     * The replicas that can run commands, in an order that is the same at all nodes. The first one changes from
+     * partition to partition, so that all nodes share the commands. Nodes without that feature put the same member
+     * first for all partitions if every member has them all.
      */
     public List<ReplicaClient> ranked(PartitionId partition) {
         return setOf(partition).ranked;

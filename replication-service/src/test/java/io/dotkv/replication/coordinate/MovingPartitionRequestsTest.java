@@ -19,9 +19,9 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.coordinate.WriteEffect.Apply;
+import io.dotkv.replication.coordinate.SpreadEffect.Apply;
+import io.dotkv.replication.coordinate.SpreadEffect.Unconfirmed;
 import io.dotkv.replication.coordinate.WriteEffect.Mutate;
-import io.dotkv.replication.coordinate.WriteEffect.Unconfirmed;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.storage.api.Confirmation;
@@ -56,37 +56,37 @@ class MovingPartitionRequestsTest {
         return new Candidates(List.of(A, B, C, D), reachable, level, 0b0111, 0b0111, 0b1110);
     }
 
-    private static WriteCoordination write(Consistency level, long reachable) {
+    private static WholeWrite write(Consistency level, long reachable) {
         Operation.Write put =
                 new Operation.Write(KEY, Optional.of(Bytes.utf8("v")), Optional.empty(), level, "id-1", 1000);
-        return new WriteCoordination(put, moving(level, reachable), PARTITION, TOKENS, 0);
+        return new WholeWrite(put, moving(level, reachable), PARTITION, TOKENS, 0);
     }
 
-    private static WriteCoordination assigned(Consistency level) {
-        WriteCoordination write = write(level, 0b1111);
+    private static WholeWrite assigned(Consistency level) {
+        WholeWrite write = write(level, 0b1111);
         write.start();
         write.assigned(MADE);
         return write;
     }
 
-    private static List<NodeId> acknowledgedBy(List<WriteEffect> effects) {
+    private static List<NodeId> acknowledgedBy(List<Object> effects) {
         return ((WriteEffect.Answer) effects.getLast()).result().orElseThrow().acknowledgedBy();
     }
 
-    private static Failure failureOf(List<WriteEffect> effects) {
+    private static Failure failureOf(List<Object> effects) {
         return ((Result.NotApplied<AppliedWrite>) ((WriteEffect.Answer) effects.getLast()).result()).failure();
     }
 
     @Test
     void aWriteGoesToTheReplicasOfBothSets() {
-        WriteCoordination write = write(Consistency.QUORUM, 0b1111);
+        WholeWrite write = write(Consistency.QUORUM, 0b1111);
         assertThat(write.start()).containsExactly(new Mutate(0));
         assertThat(write.assigned(MADE)).containsExactly(new Apply(1, DELTA), new Apply(2, DELTA), new Apply(3, DELTA));
     }
 
     @Test
     void aWriteNeedsItsLevelInBothSets() {
-        WriteCoordination write = assigned(Consistency.QUORUM);
+        WholeWrite write = assigned(Consistency.QUORUM);
         assertThat(write.ended(DONE)).isEmpty();
         assertThat(write.applied(1, DONE)).as("one of b, c and d").isEmpty();
         assertThat(acknowledgedBy(write.applied(3, DONE))).containsExactly(A, B, D);
@@ -94,14 +94,14 @@ class MovingPartitionRequestsTest {
 
     @Test
     void thoseThatAreInBothSetsAreEnough() {
-        WriteCoordination write = assigned(Consistency.QUORUM);
+        WholeWrite write = assigned(Consistency.QUORUM);
         write.applied(1, DONE);
         assertThat(acknowledgedBy(write.applied(2, DONE))).containsExactly(B, C);
     }
 
     @Test
     void allMeansTheReplicasOfBothSets() {
-        WriteCoordination write = assigned(Consistency.ALL);
+        WholeWrite write = assigned(Consistency.ALL);
         write.ended(DONE);
         write.applied(1, DONE);
         assertThat(write.applied(2, DONE)).isEmpty();
@@ -110,7 +110,7 @@ class MovingPartitionRequestsTest {
 
     @Test
     void aWriteIsLostWhenOneOfTheSetsCannotReachTheLevelAnyMore() {
-        WriteCoordination write = assigned(Consistency.QUORUM);
+        WholeWrite write = assigned(Consistency.QUORUM);
         write.ended(DONE);
         write.applied(2, LOST);
         assertThat(write.applied(3, LOST).getLast())
@@ -131,7 +131,7 @@ class MovingPartitionRequestsTest {
     void aNewReplicaDoesNotCoordinateWrites() {
         Outcome<Confirmation> refused =
                 Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 1, "it may lack acknowledged writes"));
-        WriteCoordination write = write(Consistency.ONE, 0b1111);
+        WholeWrite write = write(Consistency.ONE, 0b1111);
         write.start();
         assertThat(write.ended(refused)).containsExactly(new Mutate(1));
         assertThat(write.ended(refused)).containsExactly(new Mutate(2));
@@ -140,22 +140,27 @@ class MovingPartitionRequestsTest {
 
     @Test
     void aWriteThatHasItsDotGoesOnWithThoseThatHaveNotConfirmedIt() {
-        WriteCoordination write = write(Consistency.QUORUM, 0b1111);
-        assertThat(write.goOn(MADE, List.of(A, B))).containsExactly(new Apply(2, DELTA), new Apply(3, DELTA));
+        WholeWrite write = write(Consistency.QUORUM, 0b1111);
+        assertThat(write.round(MADE, next -> next.resume(new DeltaSpread.Progress(List.of(A, B), 0, false))))
+                .containsExactly(new Apply(2, DELTA), new Apply(3, DELTA));
         assertThat(acknowledgedBy(write.applied(3, DONE))).containsExactly(A, B, D);
     }
 
     @Test
     void aWriteThatGoesOnIsAnsweredAtOnceWhenEnoughHaveConfirmedIt() {
-        List<WriteEffect> effects = write(Consistency.QUORUM, 0b0111).goOn(MADE, List.of(B, C));
+        List<Object> effects = write(Consistency.QUORUM, 0b0111)
+                .round(MADE, next -> next.resume(new DeltaSpread.Progress(List.of(B, C), 0, false)));
         assertThat(effects.subList(0, 2)).containsExactly(new Apply(0, DELTA), new Unconfirmed(3));
         assertThat(acknowledgedBy(effects)).containsExactly(B, C);
     }
 
     @Test
     void aWriteThatGoesOnCountsOnlyThoseThatStillHaveAReplica() {
-        WriteCoordination write = write(Consistency.QUORUM, 0b1111);
-        assertThat(write.goOn(MADE, List.of(new NodeId("z"), B))).hasSize(3).allMatch(Apply.class::isInstance);
+        WholeWrite write = write(Consistency.QUORUM, 0b1111);
+        assertThat(write.round(
+                        MADE, next -> next.resume(new DeltaSpread.Progress(List.of(new NodeId("z"), B), 0, false))))
+                .hasSize(3)
+                .allMatch(Apply.class::isInstance);
         assertThat(acknowledgedBy(write.applied(2, DONE))).containsExactly(B, C);
     }
 

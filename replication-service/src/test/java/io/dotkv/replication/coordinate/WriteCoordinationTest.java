@@ -20,11 +20,11 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.coordinate.SpreadEffect.Apply;
+import io.dotkv.replication.coordinate.SpreadEffect.Keep;
+import io.dotkv.replication.coordinate.SpreadEffect.Unconfirmed;
 import io.dotkv.replication.coordinate.WriteEffect.Answer;
-import io.dotkv.replication.coordinate.WriteEffect.Apply;
-import io.dotkv.replication.coordinate.WriteEffect.Keep;
 import io.dotkv.replication.coordinate.WriteEffect.Mutate;
-import io.dotkv.replication.coordinate.WriteEffect.Unconfirmed;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.storage.api.Confirmation;
@@ -60,22 +60,22 @@ class WriteCoordinationTest {
 
     @Test
     void theFirstReplicaAssignsAndTheOthersApplyBeforeItIsDurable() {
-        WriteCoordination write = coordination(Consistency.QUORUM, 0b111);
+        WholeWrite write = coordination(Consistency.QUORUM, 0b111);
         assertThat(write.start()).containsExactly(new Mutate(0));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Apply(1, DELTA), new Apply(2, DELTA));
     }
 
     @Test
     void aWriteIsConfirmedAgainWhenAReplicaKnowsOfALaterBoot() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         write.assigned(ASSIGNMENT);
         assertThat(write.ended(DONE)).isEmpty();
-        WriteEffect.AskAgain doubted = new WriteEffect.AskAgain(ASSIGNMENT, VERSION + 1);
+        SpreadEffect.AskAgain doubted = new SpreadEffect.AskAgain(VERSION + 1);
         assertThat(write.applied(1, fenced(VERSION + 1))).containsExactly(doubted);
         assertThat(write.applied(2, DONE)).isEmpty();
 
-        WriteCoordination again = coordination(Consistency.QUORUM, 0b111);
-        assertThat(again.askAgain(doubted))
+        WholeWrite again = coordination(Consistency.QUORUM, 0b111);
+        assertThat(again.round(ASSIGNMENT, next -> next.askAgain(doubted.fence())))
                 .containsExactly(new Apply(0, DELTA), new Apply(1, DELTA), new Apply(2, DELTA));
         assertThat(again.applied(1, fenced(VERSION + 1))).isEmpty();
         assertThat(only(again.applied(0, fenced(VERSION + 1)))).isInstanceOf(Result.Done.class);
@@ -83,35 +83,34 @@ class WriteCoordinationTest {
 
     @Test
     void aConfirmationUnderAnOlderLayoutIsDoubtedByWhatWasKnownThen() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         write.assigned(ASSIGNMENT);
         write.ended(DONE);
-        WriteCoordination later = new WriteCoordination(
+        WholeWrite later = new WholeWrite(
                 put(), new Candidates(List.of(A, B, C), 0b111, Consistency.QUORUM), PARTITION, TOKENS, VERSION + 2);
-        later.inherit(write);
-        later.goOn(ASSIGNMENT, List.of(A));
 
-        assertThat(later.applied(1, fenced(VERSION + 1)))
-                .containsExactly(new WriteEffect.AskAgain(ASSIGNMENT, VERSION + 1));
+        later.round(ASSIGNMENT, next -> next.resume(write.spread().progress()));
+
+        assertThat(later.applied(1, fenced(VERSION + 1))).containsExactly(new SpreadEffect.AskAgain(VERSION + 1));
     }
 
     @Test
     void aReplicaWithoutABootCostsOneRoundMore() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         write.assigned(ASSIGNMENT);
         write.applied(1, fenced(Confirmation.UNKNOWN_FENCE));
-        WriteEffect.AskAgain doubted = new WriteEffect.AskAgain(ASSIGNMENT, VERSION);
+        SpreadEffect.AskAgain doubted = new SpreadEffect.AskAgain(VERSION);
         assertThat(write.ended(DONE)).containsExactly(doubted);
 
-        WriteCoordination again = coordination(Consistency.QUORUM, 0b111);
-        again.askAgain(doubted);
+        WholeWrite again = coordination(Consistency.QUORUM, 0b111);
+        again.round(ASSIGNMENT, next -> next.askAgain(doubted.fence()));
         again.applied(1, fenced(Confirmation.UNKNOWN_FENCE));
         assertThat(only(again.applied(0, DONE))).isInstanceOf(Result.Done.class);
     }
 
     @Test
     void aWriteAtOneIsNeverConfirmedAgain() {
-        WriteCoordination write = started(Consistency.ONE, 0b111);
+        WholeWrite write = started(Consistency.ONE, 0b111);
         write.assigned(ASSIGNMENT);
 
         assertThat(only(write.ended(fenced(VERSION + 1)))).isInstanceOf(Result.Done.class);
@@ -132,7 +131,7 @@ class WriteCoordinationTest {
 
     private static DotSet coveredByRetry(Leaf beside, DotSet context) throws Exception {
         Delta row = new Delta(KEY, List.of(DELTA.leaves().getFirst(), beside), context, List.of(DOT));
-        WriteCoordination write = started(Consistency.ONE, 0b111);
+        WholeWrite write = started(Consistency.ONE, 0b111);
         assertThat(write.assigned(new StampedWrite(row, 0, true))).contains(new Apply(1, row));
         AppliedWrite applied = only(write.ended(DONE)).orElseThrow();
         return TOKENS.context(applied.context(), PARTITION);
@@ -152,8 +151,8 @@ class WriteCoordinationTest {
 
     @Test
     void twoOfAPartitionWithOneReplicaIsRefusedClearly() {
-        WriteCoordination write = new WriteCoordination(
-                put(), new Candidates(List.of(A), 1, Consistency.TWO), PARTITION, TOKENS, VERSION);
+        WholeWrite write =
+                new WholeWrite(put(), new Candidates(List.of(A), 1, Consistency.TWO), PARTITION, TOKENS, VERSION);
         assertThat(notApplied(write.start()).failure())
                 .isEqualTo(new Failure(
                         Failure.Reason.LEVEL_IMPOSSIBLE,
@@ -164,7 +163,7 @@ class WriteCoordinationTest {
 
     @Test
     void anUnreachableReplicaIsLeftOutAndNotedAsUnconfirmed() {
-        WriteCoordination write = coordination(Consistency.QUORUM, 0b101);
+        WholeWrite write = coordination(Consistency.QUORUM, 0b101);
         assertThat(write.start()).containsExactly(new Mutate(0));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Unconfirmed(1), new Apply(2, DELTA));
         assertThat(write.applied(2, LOST)).first().isEqualTo(new Unconfirmed(2));
@@ -172,7 +171,7 @@ class WriteCoordinationTest {
 
     @Test
     void replicasInOtherZonesGetAWriteAndDoNotCountForALocalQuorum() {
-        WriteCoordination write = new WriteCoordination(
+        WholeWrite write = new WholeWrite(
                 put(),
                 new Candidates(List.of(A, B, C), 0b111, Consistency.LOCAL_QUORUM, 0b011, 0b011, 0b011),
                 PARTITION,
@@ -188,7 +187,7 @@ class WriteCoordinationTest {
     @Test
     void othersKeepAWriteForReplicasThatCannotBeReached() {
         NodeId fallback = new NodeId("f");
-        WriteCoordination write = new WriteCoordination(
+        WholeWrite write = new WholeWrite(
                 put(),
                 new Candidates(List.of(A, B, C), 0b001, Consistency.QUORUM).with(Map.of(1, fallback)),
                 PARTITION,
@@ -209,7 +208,7 @@ class WriteCoordinationTest {
 
     @Test
     void theFirstReachableReplicaAssigns() {
-        WriteCoordination write = coordination(Consistency.QUORUM, 0b110);
+        WholeWrite write = coordination(Consistency.QUORUM, 0b110);
         assertThat(write.start()).containsExactly(new Mutate(1));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Unconfirmed(0), new Apply(2, DELTA));
     }
@@ -219,7 +218,7 @@ class WriteCoordinationTest {
             value = Reason.class,
             names = {"NOT_A_REPLICA", "NO_ACTOR", "NOT_VOTING", "OVERLOADED", "DAMAGED", "ENGINE_FAILED", "STOPPING"})
     void afterARefusalThatIsAboutTheReplicaTheNextOneIsAsked(Reason reason) {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         assertThat(write.ended(refused(reason))).containsExactly(new Mutate(1));
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Apply(0, DELTA), new Apply(2, DELTA));
         assertThat(write.applied(0, DONE)).isEmpty();
@@ -231,7 +230,7 @@ class WriteCoordinationTest {
             value = Reason.class,
             names = {"STALE_PLACEMENT", "EXPIRED", "CONTEXT_FROM_NOWHERE", "TOO_MANY_SIBLINGS"})
     void afterARefusalThatIsAboutTheRequestNobodyElseIsAsked(Reason reason) {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         assertThat(notApplied(write.ended(refused(reason))).failure().message())
                 .contains("node a refused it", "the detail");
     }
@@ -246,7 +245,7 @@ class WriteCoordinationTest {
 
     @Test
     void whenAllRefuseItIsSurelyNotApplied() {
-        WriteCoordination write = started(Consistency.ONE, 0b111);
+        WholeWrite write = started(Consistency.ONE, 0b111);
         write.ended(refused(Reason.STOPPING));
         write.ended(refused(Reason.STOPPING));
         Failure failure = notApplied(write.ended(refused(Reason.OVERLOADED))).failure();
@@ -255,7 +254,7 @@ class WriteCoordinationTest {
 
     @Test
     void aReplicaThatTurnsOutUnreachableCountsAsSuch() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b011);
+        WholeWrite write = started(Consistency.QUORUM, 0b011);
         assertThat(notApplied(write.ended(refused(Reason.UNREACHABLE)))
                         .failure()
                         .reason())
@@ -264,7 +263,7 @@ class WriteCoordinationTest {
 
     @Test
     void afterAnUnknownOutcomeNobodyElseIsAsked() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         Result.Unknown<AppliedWrite> unknown = unknown(write.ended(LOST));
         assertThat(unknown.failure().reason()).isEqualTo(Failure.Reason.LEVEL_LOST);
         assertThat(progress(unknown).acknowledgedBy()).isEmpty();
@@ -274,10 +273,10 @@ class WriteCoordinationTest {
 
     @Test
     void whenTheLevelCannotBeReachedAnyMoreTheOutcomeIsUnknownAndSaysWhoHasIt() {
-        WriteCoordination write = assigned(Consistency.QUORUM, 0b111);
+        WholeWrite write = assigned(Consistency.QUORUM, 0b111);
         write.ended(DONE);
         assertThat(write.applied(1, refused(Reason.STALE_PLACEMENT))).containsExactly(new Unconfirmed(1));
-        List<WriteEffect> effects = write.applied(2, LOST);
+        List<Object> effects = write.applied(2, LOST);
         assertThat(effects).first().isEqualTo(new Unconfirmed(2));
         Result.Unknown<AppliedWrite> unknown = unknown(effects.subList(1, 2));
         assertThat(progress(unknown).acknowledgedBy()).containsExactly(A);
@@ -288,7 +287,7 @@ class WriteCoordinationTest {
 
     @Test
     void atTheDeadlineTheOutcomeIsUnknownAndLaterAcknowledgementsChangeNothing() {
-        WriteCoordination write = assigned(Consistency.QUORUM, 0b111);
+        WholeWrite write = assigned(Consistency.QUORUM, 0b111);
         write.ended(DONE);
         Result.Unknown<AppliedWrite> unknown = unknown(write.expired());
         assertThat(unknown.failure().reason()).isEqualTo(Failure.Reason.DEADLINE);
@@ -299,7 +298,7 @@ class WriteCoordinationTest {
 
     @Test
     void aDotThatIsAssignedAfterTheDeadlineIsStillCarriedToTheOthers() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         assertThat(progress(unknown(write.expired())).dot()).isEmpty();
         assertThat(write.assigned(ASSIGNMENT)).containsExactly(new Apply(1, DELTA), new Apply(2, DELTA));
         assertThat(write.ended(DONE)).isEmpty();
@@ -309,14 +308,14 @@ class WriteCoordinationTest {
 
     @Test
     void aRefusalAfterTheDeadlineIsNotTriedElsewhere() {
-        WriteCoordination write = started(Consistency.QUORUM, 0b111);
+        WholeWrite write = started(Consistency.QUORUM, 0b111);
         write.expired();
         assertThat(write.ended(refused(Reason.OVERLOADED))).isEmpty();
     }
 
     @Test
     void aCoordinatingReplicaThatFailsAfterItHasAssignedIsOneReplicaLess() {
-        WriteCoordination write = assigned(Consistency.QUORUM, 0b111);
+        WholeWrite write = assigned(Consistency.QUORUM, 0b111);
         assertThat(write.ended(LOST)).containsExactly(new Unconfirmed(0));
         assertThat(write.applied(1, DONE)).isEmpty();
         assertThat(write.applied(2, DONE)).containsExactly(new Answer(applied(B, C)));
@@ -326,7 +325,7 @@ class WriteCoordinationTest {
     void inEveryOrderOfEventsThereIsOneAnswerAndItNamesThoseWhoHaveTheWrite() {
         Seeds.run(3000, random -> {
             Consistency level = List.of(Consistency.values()).get(random.nextInt(4));
-            WriteCoordination write = assigned(level, 0b111);
+            WholeWrite write = assigned(level, 0b111);
             List<Integer> order = new ArrayList<>(List.of(0, 1, 2, 3));
             SortedSet<NodeId> done = new TreeSet<>();
             int failed = 0;
@@ -341,10 +340,10 @@ class WriteCoordinationTest {
                     failed++;
                 }
                 Outcome<Confirmation> outcome = good ? DONE : LOST;
-                List<WriteEffect> effects = isDeadline
+                List<Object> effects = isDeadline
                         ? write.expired()
                         : event == 0 ? write.ended(outcome) : write.applied(event, outcome);
-                for (WriteEffect effect : effects) {
+                for (Object effect : effects) {
                     if (effect instanceof Answer(Result<AppliedWrite> result)) {
                         answers++;
                         if (done.size() >= level.required(3)) {
@@ -363,21 +362,20 @@ class WriteCoordinationTest {
         });
     }
 
-    private static WriteCoordination started(Consistency level, long reachable) {
-        WriteCoordination write = coordination(level, reachable);
+    private static WholeWrite started(Consistency level, long reachable) {
+        WholeWrite write = coordination(level, reachable);
         write.start();
         return write;
     }
 
-    private static WriteCoordination assigned(Consistency level, long reachable) {
-        WriteCoordination write = started(level, reachable);
+    private static WholeWrite assigned(Consistency level, long reachable) {
+        WholeWrite write = started(level, reachable);
         write.assigned(ASSIGNMENT);
         return write;
     }
 
-    private static WriteCoordination coordination(Consistency level, long reachable) {
-        return new WriteCoordination(
-                put(), new Candidates(List.of(A, B, C), reachable, level), PARTITION, TOKENS, VERSION);
+    private static WholeWrite coordination(Consistency level, long reachable) {
+        return new WholeWrite(put(), new Candidates(List.of(A, B, C), reachable, level), PARTITION, TOKENS, VERSION);
     }
 
     private static Operation.Write put() {
@@ -398,15 +396,15 @@ class WriteCoordinationTest {
         return Outcome.refused(new Refusal(reason, 9, "the detail"));
     }
 
-    private static Result.NotApplied<AppliedWrite> notApplied(List<WriteEffect> effects) {
+    private static Result.NotApplied<AppliedWrite> notApplied(List<Object> effects) {
         return (Result.NotApplied<AppliedWrite>) only(effects);
     }
 
-    private static Result.Unknown<AppliedWrite> unknown(List<WriteEffect> effects) {
+    private static Result.Unknown<AppliedWrite> unknown(List<Object> effects) {
         return (Result.Unknown<AppliedWrite>) only(effects);
     }
 
-    private static Result<AppliedWrite> only(List<WriteEffect> effects) {
+    private static Result<AppliedWrite> only(List<Object> effects) {
         assertThat(effects).hasSize(1);
         return ((Answer) effects.getFirst()).result();
     }

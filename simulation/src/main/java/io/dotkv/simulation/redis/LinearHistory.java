@@ -54,7 +54,14 @@ public final class LinearHistory implements CommandHistory {
             case PUSH ->
                 IntStream.range(0, count).mapToObj(at -> calls + "." + at).toList();
             case POP -> List.of(Integer.toString(count));
-            case INCREMENT, UNLOCK, INCREMENT_BOTH, READ_COUNTER, READ_LOCK, READ_QUEUE, READ_BOTH -> List.of();
+            case INCREMENT,
+                    UNLOCK,
+                    INCREMENT_BOTH,
+                    INCREMENT_IN_STEPS,
+                    READ_COUNTER,
+                    READ_LOCK,
+                    READ_QUEUE,
+                    READ_BOTH -> List.of();
         };
         return begin("t" + tag, new Call(action, arguments));
     }

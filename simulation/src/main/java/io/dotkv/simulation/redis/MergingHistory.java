@@ -1,5 +1,6 @@
 package io.dotkv.simulation.redis;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
 import java.util.List;
@@ -25,8 +26,16 @@ public final class MergingHistory implements CommandHistory {
 
     @Override
     public Pipeline next(RandomSource random) {
-        return parts.get(random.nextInt(3) == 0 ? 0 : random.nextInt(parts.size()))
+        Pipeline plain = parts.get(random.nextInt(3) == 0 ? 0 : random.nextInt(parts.size()))
                 .next(random);
+        String line = Iterables.getOnlyElement(plain.lines());
+        // The added requests reply with a status, which is no word of the answer.
+        List<String> lines = switch (random.nextInt(6)) {
+            case 0 -> List.of("MULTI", line, "PING", "EXEC"); // Its change is staged, as that of a script.
+            case 1 -> List.of("TYPE set", "TYPE list", "TYPE other", line); // It is split among the replicas.
+            default -> plain.lines();
+        };
+        return new Pipeline(0, lines, plain.ended());
     }
 
     @Override

@@ -26,6 +26,8 @@ final class SingleRedis implements SequentialModel<List<String>, SingleRedis.Cal
         POP("queue", "LPOP K V"),
         READ_QUEUE("queue", "LRANGE K 0 -1"),
         INCREMENT_BOTH("pair", "MULTI", "INCR K1", "INCR K2", "EXEC"),
+        /** A transaction of several steps stages its changes, as a script does. */
+        INCREMENT_IN_STEPS("pair", "MULTI", "INCR K2", "PING", "INCR K1", "EXEC"),
         READ_BOTH("pair", "MGET K2 K1");
 
         private final String object;
@@ -79,7 +81,8 @@ final class SingleRedis implements SequentialModel<List<String>, SingleRedis.Cal
                 yield new Step<>(state.subList(count, state.size()), count == 0 ? NOTHING : state.subList(0, count));
             }
             case READ_QUEUE -> new Step<>(state, state);
-            case INCREMENT_BOTH -> new Step<>(plusOne(state), concat(plusOne(state), plusOne(state)));
+            case INCREMENT_BOTH, INCREMENT_IN_STEPS ->
+                new Step<>(plusOne(state), concat(plusOne(state), plusOne(state)));
             case READ_BOTH -> new Step<>(state, concat(value, value));
         };
     }

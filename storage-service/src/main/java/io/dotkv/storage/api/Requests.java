@@ -235,13 +235,37 @@ public final class Requests {
         /** No further command is begun after so many arguments and changed element rows, so that others get a turn. */
         public static final int STEPS = 2_000;
 
+        /** Which retries the replica has to reckon with. Each case includes those before it. */
+        public enum Retries {
+            /** There is no other node, and the client cannot retry. */
+            NONE,
+            /** Another replica may get a retry, so the changes are stored with their ids. */
+            ELSEWHERE,
+            /** This replica may get one too, so it keeps the replies for a while. */
+            ANYWHERE,
+            /** The commands may have run before. */
+            THIS_ONE
+        }
+
         /**
-         * @param isNamed whether the changes are stored with their ids. Without other nodes and retries they need none
-         * @param isRemembered whether the replies are kept for a while, for retries
-         * @param mayBeRetry whether the commands may have run before
-         * @param acceptsLag whether a replica runs them although it may lack elements of their keys
+         * @param acceptsLag whether a replica runs the commands although it may lack elements of their keys
+         * @param isDeferred whether the answer may come before the holder's changes are durable. Their deltas must not
+         *     be sent to other replicas until they are {@linkplain Execution#confirmationOf confirmed}
          */
-        public record Mode(boolean isNamed, boolean isRemembered, boolean mayBeRetry, boolean acceptsLag) {}
+        public record Mode(Retries retries, boolean acceptsLag, boolean isDeferred) {
+
+            public boolean isNamed() {
+                return retries != Retries.NONE;
+            }
+
+            public boolean isRemembered() {
+                return retries == Retries.ANYWHERE || mayBeRetry();
+            }
+
+            public boolean mayBeRetry() {
+                return retries == Retries.THIS_ONE;
+            }
+        }
 
         /** About how much memory it holds. */
         public long sizeBytes() {

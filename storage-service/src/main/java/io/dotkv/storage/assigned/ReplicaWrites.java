@@ -14,7 +14,6 @@ import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
-import io.dotkv.storage.shard.Task;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +49,11 @@ public final class ReplicaWrites {
         StorageState.Lookup found = state.find(delta.key(), request.placement(), false);
         return found instanceof StorageState.Found && !state.mayConfirm()
                 ? CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()))
-                : submit(found, Shard::submitWrite, delta.weightBytes(), taken -> apply(taken, request))
+                : this.<Replica>submit(
+                                found,
+                                (shard, call) -> shard.submitWrite(call.announcing(delta.key())),
+                                delta.weightBytes(),
+                                taken -> apply(taken, request))
                         .thenApply(outcome ->
                                 outcome.map(replica -> new Confirmation(state.placement(), replica.fence())));
     }
@@ -203,14 +206,14 @@ public final class ReplicaWrites {
     }
 
     private <T> CompletionStage<Outcome<T>> submit(
-            StorageState.Lookup lookup, BiConsumer<Shard, Task> queue, long sizeBytes, Change<T> change) {
+            StorageState.Lookup lookup, BiConsumer<Shard, ShardCall<T>> queue, long sizeBytes, Change<T> change) {
         return submit(lookup, queue, sizeBytes, false, change);
     }
 
     /** @param isCopied whether a replica without a vote gets it once more from others if it is lost */
     private <T> CompletionStage<Outcome<T>> submit(
             StorageState.Lookup lookup,
-            BiConsumer<Shard, Task> queue,
+            BiConsumer<Shard, ShardCall<T>> queue,
             long sizeBytes,
             boolean isCopied,
             Change<T> change) {

@@ -21,6 +21,7 @@ public final class ShardCall<T> implements Task {
     private final CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
     private @Nullable Outcome<T> result;
     private boolean needsSync = true;
+    private @Nullable Key announcedKey;
     private @Nullable CompletableFuture<Outcome<Boolean>> written;
 
     /** What is done. */
@@ -67,6 +68,17 @@ public final class ShardCall<T> implements Task {
     public ShardCall<T> answeringEarly(CompletableFuture<Outcome<Boolean>> written) {
         this.written = written;
         return this;
+    }
+
+    /** The same for a write that other replicas may acknowledge first. */
+    ShardCall<T> announcing(Key key) {
+        announcedKey = key;
+        return this;
+    }
+
+    @Override
+    public @Nullable Key announcedKey() {
+        return announcedKey;
     }
 
     @Override

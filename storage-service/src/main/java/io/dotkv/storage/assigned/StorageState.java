@@ -112,6 +112,10 @@ public final class StorageState {
         return replica == null ? new NotTaken(notHeld(partition)) : found(replica);
     }
 
+    public int shardCount() {
+        return shards.size();
+    }
+
     /** One of the held replicas, as what was found. */
     public Found found(Replica replica) {
         return new Found(this, replica, shards.get(replica.partition().number() % shards.size()));

@@ -88,7 +88,12 @@ public final class CommandRunner {
 
     /** Whether the next batch changes what a command on this key has seen, or an index. */
     public boolean awaitsBatch(Key key) {
-        return ports.rows().staging().keys().contains(key) || ports.indexes().isChanged();
+        return isStaged(key) || ports.indexes().isChanged();
+    }
+
+    /** Whether the next batch changes the key. */
+    public boolean isStaged(Key key) {
+        return ports.rows().staging().keys().contains(key);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +19,9 @@ import java.util.function.Predicate;
  */
 public final class Latches {
 
+    /** What {@link #take} returns for a key that another holder has. */
+    public static final long TAKEN = -1;
+
     private static final int MAX_LATCHES = 16_384;
     private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(Requests.Execute.LATCH_MILLIS);
 
@@ -26,6 +31,8 @@ public final class Latches {
         final List<Runnable> waiting = new ArrayList<>(0);
         final long takenNanos;
         long untilNanos;
+        boolean isWritten;
+        Bytes note = Bytes.EMPTY;
 
         Latch(long holder, long takenNanos) {
             this.holder = holder;
@@ -36,6 +43,7 @@ public final class Latches {
     private final LinkedHashMap<Key, Latch> held = new LinkedHashMap<>();
     private volatile boolean isAnyHeld;
     private volatile long taken;
+    private final AtomicInteger waiters = new AtomicInteger();
 
     /** How many latches were taken so far. */
     public long taken() {
@@ -58,7 +66,7 @@ public final class Latches {
         return blocks(key, 0);
     }
 
-    /** Takes or renews the latch of a key that does not block. Returns for how many nanoseconds it has been held. */
+    /** Takes or renews the latch of a key. Returns for how many nanoseconds it has been held, or {@link #TAKEN}. */
     public synchronized long take(Key key, long holder, long nowNanos) {
         Latch latch = held.get(key);
         if (latch == null) {
@@ -69,13 +77,51 @@ public final class Latches {
             held.put(key, latch);
             isAnyHeld = true;
             taken = taken + 1;
+        } else if (latch.holder != holder) {
+            return TAKEN;
         }
         latch.untilNanos = nowNanos + LEASE_NANOS;
         return nowNanos - latch.takenNanos;
     }
 
+    /** Renews the holder's latch of a key, and leaves a note on it. If another holder has the key, returns its note. */
+    public synchronized Bytes renew(Key key, long holder, Bytes note, long nowNanos) {
+        Latch latch = held.get(key);
+        if (latch == null || latch.holder != holder) {
+            return latch == null ? Bytes.EMPTY : latch.note;
+        }
+        latch.untilNanos = nowNanos + LEASE_NANOS;
+        latch.note = note;
+        return Bytes.EMPTY;
+    }
+
+    /** The holder of the key has written it. */
+    public synchronized void written(Key key) {
+        Latch latch = held.get(key);
+        if (latch != null) {
+            latch.isWritten = true;
+        }
+    }
+
+    /** Whether the present holder of the key has written it. */
+    public synchronized boolean isWritten(Key key) {
+        Latch latch = held.get(key);
+        return latch != null && latch.isWritten;
+    }
+
+    /** Whether a task waits for a latch, or was woken and has not {@linkplain #resumed resumed}. */
+    public boolean hasWaiters() {
+        return waiters.get() > 0;
+    }
+
+    /** A task that has waited has its turn, or has ended without one. */
+    public void resumed() {
+        waiters.decrementAndGet();
+    }
+
     /** Runs a task when the key may be free, and at the next {@link #endDue} at the latest. */
     public void await(Key key, Runnable task) {
+        waiters.incrementAndGet();
         synchronized (this) {
             Latch latch = held.get(key);
             if (latch != null) {

@@ -13,6 +13,9 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.LatchCommands;
+import io.dotkv.storage.collection.Latches;
+import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
@@ -22,8 +25,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins the commands that coordinators send. Reads of small keys in memory are answered on the caller's thread, unless
- * they could overtake a write. All others go to the shard. Any thread; never blocks.
+ * Begins the commands that coordinators send. Commands on latches, and reads of small keys in memory, are answered on
+ * the caller's thread, unless they could overtake a write or a waiter. All others go to the shard. Any thread; never
+ * blocks.
  */
 final class CommandCalls {
 
@@ -37,9 +41,9 @@ final class CommandCalls {
     }
 
     CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
-        List<Execution> read = readAtOnce(state, request);
-        if (!read.isEmpty()) {
-            return CompletableFuture.completedFuture(Outcome.done(read));
+        List<Execution> done = runAtOnce(state, request);
+        if (!done.isEmpty()) {
+            return CompletableFuture.completedFuture(Outcome.done(done));
         }
         return switch (state.find(request.commands().getFirst().key(), request.placement(), true)) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
@@ -51,13 +55,15 @@ final class CommandCalls {
         };
     }
 
-    private static List<Execution> readAtOnce(StorageState state, Requests.Execute request) {
+    private static List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
         List<Execution> done = new ArrayList<>();
         long bytes = 0;
         for (Command command : request.commands()) {
-            Reply reply = request.holder() != 0 || needsShard(command) || bytes > CommandTask.ANSWER_BYTES
+            Reply reply = bytes > CommandTask.ANSWER_BYTES
                     ? null
-                    : readAtOnce(state, request, command, request.id().plus(done.size()));
+                    : command.isLatchOperation()
+                            ? latchAtOnce(state, request, command)
+                            : readAtOnce(state, request, command, request.id().plus(done.size()));
             if (reply == null) {
                 break;
             }
@@ -67,21 +73,41 @@ final class CommandCalls {
         return done;
     }
 
-    private static boolean needsShard(Command command) {
-        return command.verb().writes() || command.verb().equals(Verbs.VERSION);
+    private static @Nullable Reply latchAtOnce(StorageState state, Requests.Execute request, Command command) {
+        if (state.actor() == null
+                || !(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)) {
+            return null;
+        }
+        Latches latches = found.replica().commands().latches();
+        try {
+            return latches.hasWaiters() && command.verb().latching().takes()
+                    ? null
+                    : LatchCommands.run(
+                            command, request.holder(), latches, found.shard().clock(), state.shardCount());
+        } catch (NotServedException e) {
+            return null;
+        }
     }
 
-    /* Other replicas may have acknowledged a write that waits in the shard. */
+    private static boolean needsShard(Command command) {
+        return command.verb().writes()
+                || command.verb().equals(Verbs.VERSION)
+                || command.verb().equals(Verbs.CONFIRM);
+    }
+
+    /* Other replicas may have acknowledged a write that waits in the shard. A holder announces a write before it
+     * releases the key. */
     private static @Nullable Reply readAtOnce(
             StorageState state, Requests.Execute request, Command command, CommandId id) {
-        if (!(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)
-                || (request.mode().isNamed() && !found.shard().isIdle())) {
+        if (request.holder() != 0
+                || needsShard(command)
+                || !(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)) {
             return null;
         }
         CommandRunner runner = found.replica().commands();
         long latched = runner.latches().taken();
         try {
-            Row row = runner.latches().blocks(command.key(), 0)
+            Row row = runner.latches().blocks(command.key(), 0) || found.shard().mayHaveWriteOf(command.key())
                     ? null
                     : found.replica().read(command.key(), true);
             return row == null

@@ -6,6 +6,8 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -13,6 +15,8 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.LatchCommands;
+import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -29,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shard task for commands. It runs the first ones of a request, up to one that belongs to another shard or cannot
  * run. If the very first waits for a latch, the task is queued again when that may be free.
+ *
+ * <p>It answers when all that the commands have seen and done is durable. A deferred request does not wait for the
+ * changes of its own holder.
  */
 final class CommandTask implements Task {
 
@@ -44,6 +51,9 @@ final class CommandTask implements Task {
     private final List<Execution> done = new ArrayList<>();
     private final List<Replica> replicas = new ArrayList<>();
     private boolean awaitsBatch;
+
+    /** Those of the replica at which the next command waits for its key. */
+    private @Nullable Latches awaited;
 
     CommandTask(
             StorageState.Found first,
@@ -68,7 +78,13 @@ final class CommandTask implements Task {
     }
 
     @Override
+    public boolean leavesBatchOpen() {
+        return true;
+    }
+
+    @Override
     public @Nullable Replica stage() {
+        endWait();
         StorageState state = first.state();
         Actor own = state.actor();
         if (own == null || first.shard().isExpired(request.deadlineNanos())) {
@@ -78,37 +94,38 @@ final class CommandTask implements Task {
         Refusal refusal = null;
         long bytes = 0;
         int steps = 0;
-        while (refusal == null
-                && done.size() < request.commands().size()
-                && bytes < ANSWER_BYTES
-                && steps < Requests.Execute.STEPS) {
+        while (done.size() < request.commands().size() && bytes < ANSWER_BYTES && steps < Requests.Execute.STEPS) {
             Command command = request.commands().get(done.size());
             if (!(state.find(command.key(), request.placement(), true) instanceof StorageState.Found found)
-                    || !found.shard().equals(first.shard())) {
-                refusal = done.isEmpty() ? state.stale(request.placement()) : null;
+                    || !(command.isLatchOperation() || found.shard().equals(first.shard()))) {
+                refusal = state.stale(request.placement());
                 break;
-            } else if (!isRelease(command)
-                    && found.replica().commands().latches().blocks(command.key(), request.holder())) {
-                if (done.isEmpty()) {
-                    found.replica()
-                            .commands()
-                            .latches()
-                            .await(command.key(), () -> found.shard().submit(this));
-                    return null;
-                }
-                break;
-            } else {
-                refusal = run(command, found.replica(), own);
-                bytes += refusal == null ? done.getLast().weightBytes() : 0;
-                steps += refusal == null ? stepsOf(command, done.getLast()) : 0;
             }
+            int before = done.size();
+            refusal = run(command, found.replica(), own);
+            if (done.size() == before) {
+                break;
+            }
+            bytes += done.getLast().weightBytes();
+            steps += stepsOf(command, done.getLast());
         }
-        if (refusal != null && done.isEmpty()) {
+        if (done.isEmpty() && refusal != null) {
             answer.complete(Outcome.refused(refusal));
+        } else if (done.isEmpty()) {
+            awaited = first.replica().commands().latches();
+            awaited.await(
+                    request.commands().getFirst().key(), () -> first.shard().submit(this));
         } else if (!awaitsBatch) {
-            answer.complete(Outcome.done(done));
+            answerDone();
         }
         return awaitsBatch ? first.replica() : null;
+    }
+
+    private void endWait() {
+        if (awaited != null) {
+            awaited.resumed();
+            awaited = null;
+        }
     }
 
     private static int stepsOf(Command command, Execution execution) {
@@ -126,10 +143,7 @@ final class CommandTask implements Task {
         return wanted != 0 && isKept && wanted <= wallMillis + ExpiryIndex.GRACE_MILLIS ? wanted : wallMillis;
     }
 
-    private static boolean isRelease(Command command) {
-        return command.verb().equals(Verbs.RELEASE);
-    }
-
+    /** Adds the execution of a command to those that are done, unless the command is refused or waits for a latch. */
     private @Nullable Refusal run(Command command, Replica replica, Actor own) {
         StorageState state = first.state();
         if (replica.isAbandoned()) {
@@ -140,33 +154,81 @@ final class CommandTask implements Task {
             return state.superseded(own);
         }
         try {
-            done.add(execute(command, replica, own));
-            replicas.add(replica);
+            Execution execution = command.isLatchOperation()
+                    ? onLatch(command, replica)
+                    : command.verb().equals(Verbs.CONFIRM)
+                            ? confirm(command, replica, own)
+                            : onKey(command, replica, own);
+            if (execution != null) {
+                done.add(execution);
+                replicas.add(replica);
+            }
             return null;
         } catch (NotServedException e) {
             e.damaged().ifPresent(quarantine::note);
             return state.refuseHere(e.reason(), String.valueOf(e.getMessage())).because(e.refusalCause());
         } catch (DamagedDataException e) {
             return state.damaged(e);
+        }
+    }
+
+    private @Nullable Execution onLatch(Command command, Replica replica) {
+        Reply reply = LatchCommands.run(
+                command,
+                request.holder(),
+                replica.commands().latches(),
+                first.shard().clock(),
+                first.state().shardCount());
+        return reply == null ? null : Execution.unchanged(reply);
+    }
+
+    /**
+     * The clock also covers the lost events of earlier processes once these are retired, so it tells nothing of those.
+     */
+    private Execution confirm(Command command, Replica replica, Actor own) {
+        Dot dot = Execution.confirmedBy(command);
+        if (dot == null || !dot.actor().equals(own) || !replica.has(dot)) {
+            return Execution.unchanged(Reply.NIL);
+        }
+        awaitsBatch |= !replica.reading().clock().contains(dot);
+        return Execution.unchanged(Reply.of(first.state().shardCount()));
+    }
+
+    private @Nullable Execution onKey(Command command, Replica replica, Actor own) {
+        Shard shard = first.shard();
+        Key key = command.key();
+        CommandRunner runner = replica.commands();
+        Latches latches = runner.latches();
+        long heldNanos = request.holder() != 0
+                ? latches.take(key, request.holder(), shard.clock().monotonicNanos())
+                : latches.isHeld(key) ? Latches.TAKEN : 0;
+        if (heldNanos == Latches.TAKEN) {
+            return null;
+        }
+        boolean defers = request.mode().isDeferred() && (!runner.isStaged(key) || latches.isWritten(key));
+        try {
+            Execution execution = execute(command, replica, own, heldNanos);
+            if (execution.delta() != null
+                    && (request.holder() != 0 || request.mode().isNamed())) {
+                shard.announce(key);
+            }
+            if (execution.delta() != null && request.mode().isDeferred()) {
+                latches.written(key);
+            }
+            return execution;
         } finally {
-            if (replica.commands().awaitsBatch(command.key())) {
+            if (runner.awaitsBatch(key) && defers) {
+                shard.defer(replica, command.sizeBytes());
+            } else if (runner.awaitsBatch(key)) {
                 awaitsBatch = true;
-                first.shard().alsoChanged(replica);
+                shard.alsoChanged(replica);
             }
         }
     }
 
-    private Execution execute(Command command, Replica replica, Actor own) {
+    private Execution execute(Command command, Replica replica, Actor own, long heldNanos) {
         Shard shard = first.shard();
         CommandRunner runner = replica.commands();
-        if (isRelease(command)) {
-            runner.latches().release(command.key(), request.holder());
-            return Execution.unchanged(Reply.OK);
-        }
-        long heldNanos = request.holder() == 0
-                ? 0
-                : runner.latches()
-                        .take(command.key(), request.holder(), shard.clock().monotonicNanos());
         CommandId id = request.id().plus(done.size());
         Execution earlier = request.mode().mayBeRetry() ? recent.find(id, command) : null;
         Delta made = earlier == null ? null : earlier.delta();
@@ -194,13 +256,21 @@ final class CommandTask implements Task {
     @Override
     public void durable() {
         if (!answer.isDone()) {
-            for (int index = 0; index < done.size(); index++) {
-                if (done.get(index).delta() != null) {
-                    done.set(index, done.get(index).durable(replicas.get(index).fence()));
-                }
-            }
-            answer.complete(Outcome.done(done));
+            answerDone();
         }
+    }
+
+    /**
+     * A fence counts only if it is read when the change is durable, so a deferred change gets it with its confirmation.
+     */
+    private void answerDone() {
+        for (int index = 0; index < done.size() && !request.mode().isDeferred(); index++) {
+            if (done.get(index).delta() != null
+                    || request.commands().get(index).verb().equals(Verbs.CONFIRM)) {
+                done.set(index, done.get(index).durable(replicas.get(index).fence()));
+            }
+        }
+        answer.complete(Outcome.done(done));
     }
 
     @Override
@@ -210,6 +280,7 @@ final class CommandTask implements Task {
 
     @Override
     public void refused(Refusal.Reason reason, String detail) {
+        endWait();
         answer.complete(Outcome.refused(first.state().refuseHere(reason, detail)));
     }
 }

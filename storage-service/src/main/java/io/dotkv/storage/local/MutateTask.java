@@ -4,6 +4,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
@@ -179,6 +180,11 @@ final class MutateTask implements Task {
             }
         }
         return null;
+    }
+
+    @Override
+    public Key announcedKey() {
+        return request.key();
     }
 
     @Override

@@ -13,9 +13,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -41,8 +39,6 @@ public final class Shard {
     /** A small change of a large row holds the whole row; a batch ends when its rows have so many bytes. */
     static final long BATCH_BYTES = 8 << 20;
 
-    private final Engine engine;
-    private final ShardSettings settings;
     private final EngineHealth engineHealth;
     private final Clock clock;
     private final ShardDriver driver;
@@ -52,29 +48,25 @@ public final class Shard {
     /** Taken from the queue and not begun: what one batch leaves is for the next. */
     private final List<Task> taken = new ArrayList<>(BATCH_TASKS);
 
-    private final Set<Replica> changed = new LinkedHashSet<>();
+    private final PendingKeys pending = new PendingKeys();
+    private final OpenBatch batch;
 
     /** The tasks of the present batch. Each batch has a list of its own, since its tasks may be told elsewhere. */
     private List<Task> begun = List.of();
-
-    /** Whether the last batch was written and not synced. */
-    private boolean isLogAhead;
 
     private Runnable onChange = () -> {};
     private volatile IntConsumer onCommit = _ -> {};
     private volatile boolean stopping;
     private volatile boolean finished;
-    private volatile boolean isBusy;
 
     public Shard(Engine engine, ShardSettings settings, EngineHealth engineHealth, Clock clock, ShardDriver driver) {
-        this.engine = engine;
-        this.settings = settings;
         this.engineHealth = engineHealth;
         this.clock = clock;
         this.driver = driver;
         this.hybridClock = new HybridClock(settings.maxClockAhead().toMillis());
         this.upkeep = new ShardMaintenance(clock);
         this.queue = new TaskQueue(settings);
+        this.batch = new OpenBatch(engine, settings.sync(), pending);
     }
 
     public void start() {
@@ -125,7 +117,7 @@ public final class Shard {
             task.refused(Refusal.Reason.ENGINE_FAILED, failure);
         } else if (stopping) {
             stop(task);
-        } else if (!queue.offer(task)) {
+        } else if (!offer(task)) {
             task.refused(Refusal.Reason.OVERLOADED, "too many requests are queued");
         } else {
             if (finished) {
@@ -133,6 +125,15 @@ public final class Shard {
             }
             driver.wake();
         }
+    }
+
+    private boolean offer(Task task) {
+        pending.add(task.announcedKey());
+        boolean isQueued = queue.offer(task);
+        if (!isQueued) {
+            pending.remove(task.announcedKey());
+        }
+        return isQueued;
     }
 
     private static void stop(Task task) {
@@ -176,14 +177,27 @@ public final class Shard {
         return !taken.isEmpty() || !queue.isEmpty();
     }
 
-    /** Whether all that was submitted is visible to readers. Any thread. */
-    public boolean isIdle() {
-        return queue.isEmpty() && !isBusy;
+    /** Whether a write of this key may wait here that readers do not see yet. Any thread. */
+    public boolean mayHaveWriteOf(Key key) {
+        return pending.mayContain(key);
+    }
+
+    /**
+     * The running task has written a key, which is to be read only through the queue until it is durable. Tasks only.
+     */
+    public void announce(Key key) {
+        pending.add(key);
+        pending.stage(key);
     }
 
     /** The running task has changed a further replica. Tasks only. */
     public void alsoChanged(Replica replica) {
-        changed.add(replica);
+        batch.add(replica);
+    }
+
+    /** The same for a change that is written with the next batch or upkeep, and that the task does not wait for. */
+    public void defer(Replica replica, long heldBytes) {
+        batch.defer(replica, heldBytes);
     }
 
     /** How many tasks wait. Any thread. */
@@ -193,16 +207,17 @@ public final class Shard {
 
     /** Takes what waits and computes it; whether something was staged, which is then to be committed. */
     public boolean compute() {
-        isBusy = true;
         if (taken.isEmpty()) {
             queue.drainTo(taken, BATCH_TASKS);
         }
         begun = new ArrayList<>(taken.size());
         int next = 0;
+        boolean staysOpen = true;
         try {
-            long staged = 0;
-            while (next < taken.size() && staged < BATCH_BYTES) {
-                staged += stage(taken.get(next++));
+            while (next < taken.size() && !batch.isFull()) {
+                Task task = taken.get(next++);
+                stage(task);
+                staysOpen &= task.leavesBatchOpen();
             }
             if (isAnyBegun(Task::tellsWhenStaged)) {
                 tellBegun(Task::staged);
@@ -212,48 +227,44 @@ public final class Shard {
             next = taken.size();
         }
         taken.subList(0, next).clear();
-        isBusy = !begun.isEmpty() || !taken.isEmpty();
-        return !begun.isEmpty();
+        return !begun.isEmpty() || batch.isFull() || (batch.hasDeferred() && !staysOpen);
     }
 
-    /** Computes a task; the bytes of the rows that it changes. */
-    private long stage(Task task) {
+    private void stage(Task task) {
         begun.add(task);
         Replica replica = task.stage();
         if (replica == null) {
             begun.removeLast();
-            return 0;
+            pending.remove(task.announcedKey());
+        } else {
+            batch.add(replica);
+            pending.stage(task.announcedKey());
         }
-        changed.add(replica);
-        return replica.takeNewBytes();
     }
 
     /** Writes what was computed, makes it durable, and answers. */
     public void commit() {
         try {
-            write(changed, isAnyBegun(Task::needsSync));
+            batch.write(isAnyBegun(Task::needsSync));
         } catch (RuntimeException | Error e) {
             fail(e, taken);
             taken.clear();
             return;
         }
-        isBusy = !taken.isEmpty();
         tellBegun(Task::durable);
         onChange.run();
         onCommit.accept(begun.size());
         begun = List.of();
-        changed.clear();
     }
 
     /** Ends the tasks of a round that failed: those that were begun, and those that were not. */
     private void fail(Throwable e, List<Task> notBegun) {
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
-        changed.forEach(Replica::failed);
+        batch.fail();
         tellBegun(task -> task.failed(String.valueOf(failure.getMessage())));
         tell(notBegun, Shard::stop);
         begun = List.of();
-        changed.clear();
     }
 
     private static EngineException failureOf(Throwable e) {
@@ -292,33 +303,6 @@ public final class Shard {
         }
     }
 
-    /**
-     * Returns whether anything was written.
-     *
-     * @param isPromised whether somebody is told that the changes, or earlier ones, are durable
-     */
-    private boolean write(Collection<Replica> written, boolean isPromised) {
-        Engine.Batch batch = new Engine.Batch();
-        List<Replica> flushed = new ArrayList<>(written.size());
-        boolean isSynced = isPromised && settings.sync();
-        for (Replica replica : written) {
-            if (replica.flush(batch)) {
-                flushed.add(replica);
-                isSynced |= replica.mustSync();
-            }
-        }
-        if (!flushed.isEmpty()) {
-            engine.write(batch, isSynced);
-            isLogAhead = !isSynced;
-            flushed.forEach(Replica::written);
-        } else if (isSynced && isLogAhead) {
-            // What was asked for was there already, and may be in an earlier batch.
-            engine.sync();
-            isLogAhead = false;
-        }
-        return !flushed.isEmpty();
-    }
-
     /** In how many nanoseconds upkeep is due; 0 or less when it is. */
     public long untilUpkeepNanos() {
         return upkeep.untilDueNanos();
@@ -334,14 +318,18 @@ public final class Shard {
     private void doUpkeep() {
         boolean isMore = false;
         try {
+            // Upkeep reads stored rows, so it begins with nothing staged.
+            boolean isChanged = batch.write(false);
             ShardMaintenance.Portion portion = upkeep.stage();
+            portion.replicas().forEach(batch::add);
             isMore = portion.isMore();
             // What is lost of upkeep is done again, but for events.
-            if (write(portion.replicas(), portion.replicas().stream().anyMatch(Replica::hasNewEvents))) {
+            if (batch.write(portion.replicas().stream().anyMatch(Replica::hasNewEvents)) || isChanged) {
                 onChange.run();
             }
         } catch (EngineException e) {
             engineHealth.fail(e);
+            batch.fail();
         }
         upkeep.done(isMore);
     }

@@ -1,5 +1,6 @@
 package io.dotkv.storage.shard;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,18 @@ public interface Task {
     /** Whether its change must survive a loss of power before it ends, when the settings ask for that. */
     default boolean needsSync() {
         return true;
+    }
+
+    /**
+     * The key that the task is going to write, if other replicas can acknowledge that write before it is durable here.
+     */
+    default @Nullable Key announcedKey() {
+        return null;
+    }
+
+    /** Whether changes that were {@linkplain Shard#defer deferred} may stay unwritten after this task. */
+    default boolean leavesBatchOpen() {
+        return false;
     }
 
     /** Whether {@link #staged} has to be called. */

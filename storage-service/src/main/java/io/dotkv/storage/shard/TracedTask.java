@@ -1,5 +1,6 @@
 package io.dotkv.storage.shard;
 
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
@@ -32,6 +33,16 @@ final class TracedTask implements Task {
     @Override
     public long sizeBytes() {
         return task.sizeBytes();
+    }
+
+    @Override
+    public @Nullable Key announcedKey() {
+        return task.announcedKey();
+    }
+
+    @Override
+    public boolean leavesBatchOpen() {
+        return task.leavesBatchOpen();
     }
 
     @Override

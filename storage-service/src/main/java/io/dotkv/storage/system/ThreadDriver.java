@@ -1,5 +1,6 @@
 package io.dotkv.storage.system;
 
+import io.dotkv.kernel.system.WorkerThread;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.ShardDriver;
 import java.util.concurrent.Executor;
@@ -7,12 +8,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a shard on its own daemon thread. Work crosses between it and the event loops in batches: a loop wakes the shard
  * when its turn is over, and the shard gives a loop the news of a batch as one task.
+ *
+ * <p>A {@link WorkerThread} that finds the shard idle computes the waiting tasks itself. So a call of a script costs no
+ * switch of threads. Only the shard's own thread writes.
  */
 public final class ThreadDriver implements ShardDriver {
     private static final long STOP_MILLIS = TimeUnit.SECONDS.toMillis(30);
@@ -21,6 +26,13 @@ public final class ThreadDriver implements ShardDriver {
     private final Supplier<Executor> endOfTurn;
     private final Executor loop;
     private volatile @Nullable Thread thread;
+    private volatile @Nullable Shard driven;
+
+    /** Held for each step of the shard. */
+    private final ReentrantLock steps = new ReentrantLock();
+
+    /** Whether a worker has computed a batch that is to be committed. Under the lock. */
+    private boolean isComputed;
 
     /** Whether the thread waits or is about to, and nobody has set out to wake it, which is a system call. */
     private final AtomicBoolean idle = new AtomicBoolean();
@@ -38,13 +50,28 @@ public final class ThreadDriver implements ShardDriver {
 
     @Override
     public void start(Shard shard) {
+        driven = shard;
         thread = Thread.ofPlatform().daemon().name(name).start(() -> run(shard));
     }
 
     @Override
     public void wake() {
-        if (idle.get() && idle.compareAndSet(true, false)) {
+        if (idle.get() && !computeHere() && idle.compareAndSet(true, false)) {
             runOn(endOfTurn.get(), () -> LockSupport.unpark(thread));
+        }
+    }
+
+    /** Returns whether nothing is left to do for the shard's thread. */
+    private boolean computeHere() {
+        Shard shard = driven;
+        if (shard == null || !WorkerThread.isCurrent() || steps.isHeldByCurrentThread() || !steps.tryLock()) {
+            return false;
+        }
+        try {
+            isComputed = isComputed || (!shard.isOver() && shard.compute());
+            return !isComputed && !shard.hasWork() && !shard.isOver();
+        } finally {
+            steps.unlock();
         }
     }
 
@@ -61,24 +88,37 @@ public final class ThreadDriver implements ShardDriver {
         }
     }
 
+    /** The lock stays taken when the shard has ended, so that no worker runs a further step. */
+    @SuppressWarnings("LockNotBeforeTry")
     private void run(Shard shard) {
+        steps.lock();
         try {
-            while (!shard.isOver()) {
-                if (shard.compute()) {
+            while (isComputed || !shard.isOver()) {
+                if (isComputed || shard.compute()) {
+                    isComputed = false;
                     shard.commit();
                 } else {
-                    idle.set(true); // Before the last look for work, so that no wake-up is lost.
-                    if (!shard.hasWork() && !shard.isOver()) {
-                        LockSupport.parkNanos(shard, shard.untilUpkeepNanos());
-                    }
-                    idle.set(false);
+                    awaitWork(shard);
                 }
-                shard.upkeepIfDue();
+                if (!isComputed) {
+                    shard.upkeepIfDue();
+                }
             }
             shard.finish();
         } catch (RuntimeException | Error e) {
             shard.breakOff(e);
         }
+    }
+
+    private void awaitWork(Shard shard) {
+        idle.set(true); // Before the last look for work, so that no wake-up is lost.
+        if (!shard.hasWork() && !shard.isOver()) {
+            long nanos = shard.untilUpkeepNanos();
+            steps.unlock();
+            LockSupport.parkNanos(shard, nanos);
+            steps.lock();
+        }
+        idle.set(false);
     }
 
     @Override

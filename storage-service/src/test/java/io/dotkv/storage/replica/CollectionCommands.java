@@ -41,7 +41,8 @@ final class CollectionCommands {
 
     static final Key KEY = Key.of("collection");
 
-    private static final Requests.Execute.Mode ANYWAY = new Requests.Execute.Mode(true, false, false, true);
+    private static final Requests.Execute.Mode ANYWAY =
+            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, true, false);
 
     final CollectionHistory history = new CollectionHistory();
     final Kind kind;

@@ -25,8 +25,10 @@ class CommandRetriesTest {
 
     private static final Key KEY = Key.of("k");
     private static final long NOW = 1_000;
-    private static final Requests.Execute.Mode FIRST = new Requests.Execute.Mode(true, true, false, true);
-    private static final Requests.Execute.Mode RETRY = new Requests.Execute.Mode(true, true, true, true);
+    private static final Requests.Execute.Mode FIRST =
+            new Requests.Execute.Mode(Requests.Execute.Retries.ANYWHERE, true, false);
+    private static final Requests.Execute.Mode RETRY =
+            new Requests.Execute.Mode(Requests.Execute.Retries.THIS_ONE, true, false);
 
     private final Peer a = new Peer(1);
     private final Peer b = new Peer(2);

@@ -25,7 +25,8 @@ class LongProgramsTest {
     private static final long BEGAN = 1_000;
     private static final long LATE = 600_000;
     private static final long HOLDER = 7;
-    private static final Requests.Execute.Mode MODE = new Requests.Execute.Mode(true, false, false, true);
+    private static final Requests.Execute.Mode MODE =
+            new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, true, false);
 
     private final Peer peer = new Peer(1);
     private int commands;

@@ -1,20 +1,16 @@
 package io.dotkv.redis.database;
 
-import com.google.common.base.Suppliers;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.replication.api.Failure;
-import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
-import java.util.ArrayList;
+import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Database 0: the ordinary keys, by {@link RunCommands}. */
@@ -23,13 +19,10 @@ final class AvailableDatabase implements Database {
     /** The most groups whose latches a program takes. With more it is not isolated. */
     static final int MAX_LATCHED_GROUPS = 256;
 
-    /** The time of a script. A command that lists keys would take much longer by itself. */
-    private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private static final String LISTS_TOO_LONG =
-            "ERR a script or transaction that lists keys has at most 30 s: use SCAN";
+    private static final int MAX_RUNS = 32;
 
     private final Databases databases;
+    private final EntangledScripts entangled = new EntangledScripts();
 
     AvailableDatabase(Databases databases) {
         this.databases = databases;
@@ -37,74 +30,45 @@ final class AvailableDatabase implements Database {
 
     @Override
     public CompletionStage<List<Executed>> run(Requester caller, List<Command> commands) {
-        return send(caller, commands, 0, 0, null);
+        return send(caller, commands, 0, null);
     }
 
     @Override
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         SortedMap<Bytes, Bytes> groups = scope.groups();
         if (scope.isSeparable() ? groups.size() > 1 || scope.keys().size() == 1 : groups.size() > MAX_LATCHED_GROUPS) {
-            long millis = scope.isSeparable() ? scope.instantMillis() : instantOf(scope, 0);
-            return new DirectKeyspace(0, (some, origin) -> send(caller, some, 0, millis, origin))
+            long millis = scope.isSeparable() || scope.instantMillis() != 0
+                    ? scope.instantMillis()
+                    : databases.clock().wallMillis();
+            return new DirectKeyspace(0, (some, origin) -> send(caller, some, millis, origin))
                     .carryOut(caller, program);
         }
-        HeldLatches latches = new HeldLatches(caller, (some, holder) -> send(caller, some, holder, 0, null));
-        long endNanos = databases.clock().monotonicNanos() + LISTING_NANOS;
-        Supplier<Long> instant = Suppliers.memoize(() -> instantOf(scope, latches.takenAtMillis()));
-        return new DirectKeyspace(
-                        0,
-                        (some, origin) ->
-                                latches.whileHeld(send(caller, some, latches.holderOf(some), instant.get(), origin)),
-                        () -> latches.endAfter(
-                                Math.max(0, endNanos - databases.clock().monotonicNanos()), LISTS_TOO_LONG))
-                .carryOut(caller, keyspace -> latches.take(groups.values()).thenCompose(_ -> program.run(keyspace)))
-                .whenComplete((_, _) -> latches.release());
+        return runLatched(caller, scope, groups, program, MAX_RUNS);
     }
 
-    /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
-    private long instantOf(Scope scope, long replicaMillis) {
-        if (scope.instantMillis() != 0) {
-            return scope.instantMillis();
-        }
-        return replicaMillis != 0 ? replicaMillis : databases.clock().wallMillis();
-    }
-
-    private CompletionStage<List<Executed>> send(
-            Requester caller, List<Command> commands, long holder, long instantMillis, @Nullable String origin) {
-        RunCommands operation = new RunCommands(
-                commands,
-                databases.settings().level(),
-                caller.newId(),
-                holder,
-                instantMillis,
-                false,
-                databases.deadlineNanos());
-        return caller.execute(operation).thenCompose(result -> switch (result) {
-            case Result.Done<List<Result<Executed>>>(List<Result<Executed>> results) ->
-                CompletableFuture.completedFuture(told(caller, commands, results, origin));
-            case Result.NotApplied<?>(Failure failure)
-            when commands.size() > 1 && failure.reason() == Failure.Reason.DENIED ->
-                // Some of them may be allowed.
-                send(caller, commands.subList(0, commands.size() / 2), holder, instantMillis, origin);
-            case Result.Failed<?> failed ->
-                CompletableFuture.completedFuture(commands.stream()
-                        .map(each -> Errors.executed(each, failed))
-                        .toList());
+    /** A run that gives way in a deadlock has changed nothing. The next one also latches the keys that it has met. */
+    private CompletionStage<Reply> runLatched(
+            Requester caller, Scope scope, SortedMap<Bytes, Bytes> groups, KeyProgram program, int runsLeft) {
+        LatchedRun run = new LatchedRun(databases, caller, scope, entangled);
+        return run.carryOut(groups, program).thenCompose(reply -> {
+            if (!run.latches().hasGivenWay() || runsLeft == 1) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
+            run.latches().keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
+            return runLatched(caller, scope, more.size() > MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);
         });
     }
 
-    private List<Executed> told(
-            Requester caller, List<Command> commands, List<Result<Executed>> results, @Nullable String origin) {
-        List<Executed> all = new ArrayList<>(results.size());
-        for (Result<Executed> result : results) {
-            Command command = commands.get(all.size());
-            Executed executed = switch (result) {
-                case Result.Done<Executed>(Executed done) -> done;
-                case Result.Failed<Executed> failed -> Errors.executed(command, failed);
-            };
-            databases.executed(caller, 0, command, executed, origin);
-            all.add(executed);
-        }
-        return all;
+    private CompletionStage<List<Executed>> send(
+            Requester caller, List<Command> commands, long instantMillis, @Nullable String origin) {
+        return new CommandSender(databases, caller, 0)
+                .send(commands, instantMillis, null)
+                .thenApply(all -> {
+                    for (int at = 0; at < all.size(); at++) {
+                        databases.executed(caller, 0, commands.get(at), all.get(at), origin);
+                    }
+                    return all;
+                });
     }
 }

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A keyspace whose commands take effect as they are run. */
-final class DirectKeyspace implements Keyspace {
+class DirectKeyspace implements Keyspace {
 
     private final int database;
     private final Sender sender;
-    private final Runnable onListing;
+
     private @Nullable String origin;
     private @Nullable Instant time;
     private boolean mayHaveChanged;
@@ -26,12 +26,6 @@ final class DirectKeyspace implements Keyspace {
     }
 
     DirectKeyspace(int database, Sender sender) {
-        this(database, sender, () -> {});
-    }
-
-    /** @param onListing see {@link #requireTimeToList} */
-    DirectKeyspace(int database, Sender sender, Runnable onListing) {
-        this.onListing = onListing;
         this.database = database;
         this.sender = sender;
     }
@@ -77,11 +71,6 @@ final class DirectKeyspace implements Keyspace {
             time = now;
         }
         return time;
-    }
-
-    @Override
-    public void requireTimeToList() {
-        onListing.run();
     }
 
     @Override

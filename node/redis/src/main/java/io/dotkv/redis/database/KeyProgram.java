@@ -4,8 +4,9 @@ import io.dotkv.commands.Reply;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Several commands that run as one. In database 1 a program runs again after a conflict, so it keeps no state between
- * runs, and leaves other effects to {@link Keyspace#afterCommit}. An error reply does not undo its earlier changes.
+ * Several commands that run as one. A program may run again after a conflict or a deadlock, so it keeps no state
+ * between runs, and leaves other effects to {@link Keyspace#afterCommit}. An error reply does not undo its earlier
+ * changes.
  */
 @FunctionalInterface
 public interface KeyProgram {

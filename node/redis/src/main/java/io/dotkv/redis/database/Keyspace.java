@@ -4,12 +4,15 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database as one run of a program sees it. It is used on the caller's scheduler, where its stages complete too, and
- * for one call at a time. A failure is an error reply.
+ * A database as one run of a program sees it. It is used for one call at a time, on the caller's scheduler, where its
+ * stages complete too. Unless it is tentative, a worker thread may call it as well, and may then get a stage that is
+ * already complete. A failure is an error reply.
  */
 public interface Keyspace {
 
@@ -47,6 +50,22 @@ public interface Keyspace {
 
     /** Whether the changes of this run can still be dropped, and the program be run again. */
     boolean isTentative();
+
+    /**
+     * Makes the changes so far durable, and visible to scans, before the program goes on. A tentative run applies all
+     * its changes or none, and needs no such step. A failure is a {@link CommandException}.
+     */
+    default CompletionStage<Void> settle() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Keeps an effect until the changes so far are durable. If this returns false, {@link #settle} and then run the
+     * effect.
+     */
+    default boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
+        return false;
+    }
 
     /** Runs an effect once the changes so far are certain: at once, or after the commit, or never. */
     void afterCommit(Runnable effect, long sizeBytes);

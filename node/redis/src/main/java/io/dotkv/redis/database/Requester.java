@@ -5,6 +5,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.system.WorkerThread;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
@@ -22,13 +23,17 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A client as the databases see it. It is used on its scheduler, where the stages of its calls complete too. */
+/**
+ * A client as the databases see it. It is used on its scheduler, where the stages of its calls complete too. While a
+ * script of the client runs, a {@link WorkerThread} may call in its place.
+ */
 public final class Requester {
 
     private final ClientApi api;
     private final Scheduler scheduler;
     private final RandomSource random;
-    private @Nullable RequestContext context;
+    private final RandomSource ids;
+    private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
     private int copies = Integer.MAX_VALUE;
 
@@ -39,6 +44,7 @@ public final class Requester {
         this.api = api;
         this.scheduler = scheduler;
         this.random = random;
+        this.ids = random.fork();
     }
 
     public Scheduler scheduler() {
@@ -60,8 +66,13 @@ public final class Requester {
 
     /** Calls the client API. The stage never fails. */
     public <R> CompletionStage<Result<R>> execute(Operation<R> operation) {
+        CompletableFuture<Result<R>> running =
+                api.execute(Objects.requireNonNull(context), operation).toCompletableFuture();
+        if (WorkerThread.isCurrent() && running.state() == Future.State.SUCCESS) {
+            return running;
+        }
         CompletableFuture<Result<R>> ended = new CompletableFuture<>();
-        var _ = api.execute(Objects.requireNonNull(context), operation).whenComplete((result, thrown) -> {
+        var _ = running.whenComplete((result, thrown) -> {
             Result<R> told = result != null ? result : new Result.Unknown<>(Errors.defect(thrown));
             scheduler.execute(() -> ended.complete(told));
         });
@@ -137,8 +148,8 @@ public final class Requester {
         copies = replicas;
     }
 
-    CommandId newId() {
-        return new CommandId(random.nextLong(), random.nextLong());
+    synchronized CommandId newId() {
+        return new CommandId(ids.nextLong(), ids.nextLong());
     }
 
     void fed(Place place) {

@@ -5,6 +5,7 @@ import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a program is known to use. It may use more. Over one group every program is isolated.
@@ -13,17 +14,28 @@ import java.util.TreeMap;
  *     the latches of all, and database 1 refuses it
  * @param writes false if it changes nothing
  * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it stands alone
+ * @param script the text or SHA-1 of a script; empty for a transaction of several steps. The changes of these programs
+ *     become durable together, at the end. Null for a program whose steps each wait for their own changes
  */
-public record Scope(List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis) {
+public record Scope(
+        List<Bytes> keys,
+        boolean isSeparable,
+        boolean writes,
+        long instantMillis,
+        @Nullable Bytes script) {
 
     /** The scope of a program that stands alone. */
     public Scope(List<Bytes> keys, boolean isSeparable, boolean writes) {
-        this(keys, isSeparable, writes, 0);
+        this(keys, isSeparable, writes, 0, null);
     }
 
     /** The same for a step of a transaction that takes place at this wall time. */
     public Scope at(long millis) {
-        return new Scope(keys, isSeparable, writes, millis);
+        return new Scope(keys, isSeparable, writes, millis, script);
+    }
+
+    public Scope ofScript(Bytes name) {
+        return new Scope(keys, isSeparable, writes, instantMillis, name);
     }
 
     /** One key of each group, by the group's name. */

@@ -54,28 +54,25 @@ final class KeyspaceCommands {
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
-        Handler.OnKeys nested = (session, request, keyspace) -> {
-            requireDirect(keyspace);
-            return handler.run(session, request);
-        };
+        Handler.OnKeys nested =
+                (session, request, keyspace) -> beforeListing(keyspace).thenCompose(_ -> handler.run(session, request));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(handler, nested));
     }
 
     private static CommandSpec listing(String name, int arity, Lister lister) {
         Handler.Local alone = (session, request) -> lister.run(session, request, () -> {});
-        Handler.OnKeys nested = (session, request, keyspace) -> {
-            requireDirect(keyspace);
-            return lister.run(session, request, keyspace::requireTimeToList);
-        };
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                beforeListing(keyspace).thenCompose(_ -> lister.run(session, request, keyspace::requireTimeToList));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }
 
     /** All keys are more than the one group of a strict transaction. */
-    private static void requireDirect(Keyspace keyspace) {
+    private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();
+        return keyspace.settle();
     }
 
     private static CompletionStage<Reply> keys(Session session, Request request, Runnable eachPage) {
@@ -124,10 +121,8 @@ final class KeyspaceCommands {
     /** Inside a program it deletes through that one's keyspace, which may hold the latches of some keys. */
     private static CommandSpec flushing(String name, Function<Session, List<Integer>> databases) {
         Handler.Local alone = (session, request) -> flush(session, request, databases.apply(session), null);
-        Handler.OnKeys nested = (session, request, keyspace) -> {
-            requireDirect(keyspace);
-            return flush(session, request, databases.apply(session), keyspace);
-        };
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                beforeListing(keyspace).thenCompose(_ -> flush(session, request, databases.apply(session), keyspace));
         return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }
 

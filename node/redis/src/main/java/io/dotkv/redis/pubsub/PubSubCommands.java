@@ -10,19 +10,24 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Result;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The commands that subscribe, publish, and tell who listens. Each passes the client API before it acts. */
 public final class PubSubCommands {
@@ -59,10 +64,8 @@ public final class PubSubCommands {
                     (session, request) -> subscriberOf(session).unsubscribe(flavor, after(1, request)),
                     SUBSCRIBING));
         }
-        table.add(CommandSpec.local(
-                "publish", 3, (session, request) -> publish(session, Flavor.CHANNEL, request), Flag.EFFECT));
-        table.add(CommandSpec.local(
-                "spublish", 3, (session, request) -> publish(session, Flavor.SHARD, request), Flag.EFFECT));
+        table.add(publishing("publish", Flavor.CHANNEL));
+        table.add(publishing("spublish", Flavor.SHARD));
         table.add(CommandSpec.local("pubsub", -2, this::inspect));
     }
 
@@ -91,20 +94,39 @@ public final class PubSubCommands {
                 () -> subscriberOf(session).subscribe(flavor, topics));
     }
 
-    private CompletionStage<Reply> publish(Session session, Flavor flavor, Request request) {
+    private CommandSpec publishing(String name, Flavor flavor) {
+        Handler.TwoWays handler = new Handler.TwoWays(
+                (session, request) -> publish(session, flavor, request, null),
+                (session, request, keyspace) -> publish(session, flavor, request, keyspace));
+        return new CommandSpec(name, 3, Set.of(Flag.EFFECT), KeyPositions.NONE, handler);
+    }
+
+    /**
+     * @param program whose earlier changes must be durable before anybody gets the message; null outside of programs
+     */
+    private CompletionStage<Reply> publish(
+            Session session, Flavor flavor, Request request, @Nullable Keyspace program) {
         Topic topic = flavor.topic(request.words().get(1));
         Bytes payload = request.words().get(2);
         if (payload.length() > Bus.MAX_PAYLOAD_BYTES) {
             throw new CommandException("ERR a message has at most " + Bus.MAX_PAYLOAD_BYTES + " bytes");
         }
         return allowed(session, List.of(Access.Role.WRITE.on(topic.name())), () -> {
-            Bus.Published published = bus.publish(topic, payload);
-            if (published == null) {
-                throw new CommandException(
-                        Errors.NOT_APPLIED + " Too many messages wait for other nodes. (OVERLOADED)");
+            if (program == null) {
+                return send(topic, payload);
             }
-            return published.room().thenApply(_ -> Reply.of(published.receivers()));
+            return !bus.isOverloaded() && program.holdBack(() -> send(topic, payload), request.sizeBytes())
+                    ? CompletableFuture.completedFuture(Reply.of(bus.receivers(topic)))
+                    : program.settle().thenCompose(_ -> send(topic, payload));
         });
+    }
+
+    private CompletionStage<Reply> send(Topic topic, Bytes payload) {
+        Bus.Published published = bus.publish(topic, payload);
+        if (published == null) {
+            throw new CommandException(Errors.NOT_APPLIED + " Too many messages wait for other nodes. (OVERLOADED)");
+        }
+        return published.room().thenApply(_ -> Reply.of(published.receivers()));
     }
 
     private CompletionStage<Reply> inspect(Session session, Request request) {

@@ -46,10 +46,11 @@ public final class ScriptCommands {
     public static void addTo(CommandTable table, ScriptLimits limits, boolean isOn) {
         ScriptCommands scripts = new ScriptCommands(limits, isOn);
         KeyPositions keys = KeyPositions.counted(2);
-        table.add(CommandSpec.program("eval", -3, keys, scripts::eval, Flag.NO_SCRIPT));
-        table.add(CommandSpec.program("eval_ro", -3, keys, scripts::eval, Flag.NO_SCRIPT, Flag.READONLY));
-        table.add(CommandSpec.program("evalsha", -3, keys, scripts::evalSha, Flag.NO_SCRIPT));
-        table.add(CommandSpec.program("evalsha_ro", -3, keys, scripts::evalSha, Flag.NO_SCRIPT, Flag.READONLY));
+        table.add(CommandSpec.program("eval", -3, keys, scripts::eval, Flag.SCRIPT, Flag.NO_SCRIPT));
+        table.add(CommandSpec.program("eval_ro", -3, keys, scripts::eval, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
+        table.add(CommandSpec.program("evalsha", -3, keys, scripts::evalSha, Flag.SCRIPT, Flag.NO_SCRIPT));
+        table.add(CommandSpec.program(
+                "evalsha_ro", -3, keys, scripts::evalSha, Flag.SCRIPT, Flag.NO_SCRIPT, Flag.READONLY));
         table.add(CommandSpec.local("script", -2, scripts::script, Flag.NO_SCRIPT));
     }
 

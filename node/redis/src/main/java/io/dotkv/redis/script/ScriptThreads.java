@@ -1,5 +1,7 @@
 package io.dotkv.redis.script;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.dotkv.kernel.system.WorkerThread;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -24,11 +26,10 @@ final class ScriptThreads implements Executor {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("dotkv-script-", 0)
-                    .stackSize(STACK_BYTES)
-                    .factory());
+            new ThreadFactoryBuilder()
+                    .setNameFormat("dotkv-script-%d")
+                    .setThreadFactory(task -> new WorkerThread(task, "", STACK_BYTES))
+                    .build());
     private int stuck;
 
     ScriptThreads() {

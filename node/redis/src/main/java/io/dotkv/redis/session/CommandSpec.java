@@ -36,8 +36,10 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
         WHILE_SUBSCRIBED,
         /** Runs at once between {@code MULTI} and {@code EXEC}. */
         UNQUEUED,
-        /** A local command with an effect beyond the session, which a tentative program puts off until its commit. */
+        /** Has an effect beyond the session and the keys, which a program puts off until its commit. */
         EFFECT,
+        /** Runs the script that its first argument is or names. */
+        SCRIPT,
         /** Treats each key by itself, so it takes keys of any groups, and is atomic only over one. */
         SEPARABLE
     }
@@ -88,6 +90,7 @@ public record CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions 
     public Scope scopeOf(Request request) {
         List<Bytes> names = keys.in(request);
         names.forEach(KeyNames::checked);
-        return new Scope(names, has(Flag.SEPARABLE), !has(Flag.READONLY));
+        Scope scope = new Scope(names, has(Flag.SEPARABLE), !has(Flag.READONLY));
+        return has(Flag.SCRIPT) ? scope.ofScript(request.words().get(1)) : scope;
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.redis.session;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.system.WorkerThread;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Keyspace;
@@ -217,10 +218,21 @@ public final class Session {
         return unblock != null;
     }
 
-    /** Runs a request of a script. Any thread. The stage completes on the scheduler, and never fails. */
+    /**
+     * Runs a request of a script. Any thread. A {@link WorkerThread} runs a command of database 0 itself, and often
+     * gets a stage that is complete. Otherwise the stage completes on the scheduler. It never fails.
+     */
     public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
-        return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(_ -> callHere(keyspace, request), scheduler()::execute);
+        CommandSpec command = commands().find(request.words().getFirst());
+        Reply refusal = RequestRules.inScript(command, request);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(refusal);
+        }
+        CommandSpec known = Objects.requireNonNull(command);
+        return WorkerThread.isCurrent() && !keyspace.isTentative() && !(known.handler() instanceof Handler.Local)
+                ? runInside(keyspace, known, request)
+                : CompletableFuture.completedFuture(request)
+                        .thenComposeAsync(_ -> runInside(keyspace, known, request), scheduler()::execute);
     }
 
     /** Like {@link #call}, for a caller that is on the scheduler. The stage may be complete when this returns. */
@@ -232,18 +244,18 @@ public final class Session {
                 : runInside(keyspace, Objects.requireNonNull(command), request);
     }
 
-    /** Runs a request as a step of a program. An effect that has to wait for the commit replies 0. */
+    /** Runs a request as a step of a program. An effect of a tentative run replies 0. */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
         keyspace.stepsOf(command.name());
         return caller.guard(() -> switch (command.handler()) {
             case Handler.OnKey(Verb verb) -> keyspace.run(CommandSpec.commandOf(verb, request));
             case Handler.OnKeys program -> program.run(this, request, keyspace);
-            case Handler.TwoWays both -> both.nested().run(this, request, keyspace);
-            case Handler.Local local
+            case Handler.TwoWays both
             when keyspace.isTentative() && command.has(CommandSpec.Flag.EFFECT) -> {
-                keyspace.afterCommit(() -> caller.guard(() -> local.run(this, request)), request.sizeBytes());
+                keyspace.afterCommit(() -> caller.guard(() -> both.alone().run(this, request)), request.sizeBytes());
                 yield CompletableFuture.completedFuture(Reply.of(0));
             }
+            case Handler.TwoWays both -> both.nested().run(this, request, keyspace);
             case Handler.Local local -> local.run(this, request);
         });
     }

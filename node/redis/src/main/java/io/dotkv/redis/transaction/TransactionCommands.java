@@ -4,6 +4,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Database;
@@ -92,16 +93,14 @@ public final class TransactionCommands {
                 && scope.groups().size() > 1) {
             return unisolated(
                     session,
-                    new Scope(
-                            scope.keys(),
-                            true,
-                            true,
-                            session.databases().clock().wallMillis()),
+                    new Scope(scope.keys(), true, true)
+                            .at(session.databases().clock().wallMillis()),
                     all);
         }
+        boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
         return database.run(
                 session.caller(),
-                scope,
+                isOneStep ? scope : scope.ofScript(Bytes.EMPTY),
                 keyspace -> watched.areUnchanged(keyspace)
                         .thenCompose(holds -> holds
                                 ? inOrder(

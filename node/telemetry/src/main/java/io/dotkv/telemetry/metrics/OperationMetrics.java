@@ -1,6 +1,7 @@
 package io.dotkv.telemetry.metrics;
 
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.LockOperation;
@@ -116,6 +117,7 @@ public final class OperationMetrics {
             case Operation.ReadContent(Operation.Read read, var _) -> time("read", read.level());
             case Operation.Scan scan -> time("scan", scan.level());
             case RunCommands commands -> time("commands", commands.level());
+            case CommitCommands commit -> time("commands", commit.level());
             case LockOperation.Lock lock -> waitFor(lock);
             default -> null;
         };

@@ -18,6 +18,7 @@ import io.dotkv.proto.storage.v1.ExecuteResponse;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.wire.AlgebraCodec;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Converts commands and their executions to messages and back. */
@@ -34,6 +35,8 @@ public final class CommandCodec {
                 .setInstantMillis(request.instantMillis())
                 .setMayBeRetry(request.mode().mayBeRetry())
                 .setAcceptsLag(request.mode().acceptsLag())
+                .setDeferred(request.mode().isDeferred())
+                .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         for (Command command : request.commands()) {
             var encoded = message.addCommandsBuilder()
@@ -54,7 +57,10 @@ public final class CommandCodec {
                 new CommandId(request.getIdHigh(), request.getIdLow()),
                 request.getHolder(),
                 AlgebraCodec.millis(request.getInstantMillis()),
-                new Requests.Execute.Mode(true, true, request.getMayBeRetry(), request.getAcceptsLag()),
+                new Requests.Execute.Mode(
+                        request.getMayBeRetry() ? Requests.Execute.Retries.THIS_ONE : Requests.Execute.Retries.ANYWHERE,
+                        request.getAcceptsLag(),
+                        request.getDeferred()),
                 deadlineNanos);
     }
 
@@ -67,14 +73,20 @@ public final class CommandCodec {
         return new Command(verb, key, AlgebraCodec.decodeAll(command.getArgumentsList(), AlgebraCodec::decode));
     }
 
-    public static ExecuteResponse encode(List<Execution> executions) {
+    /** @param known the commands, if their sender can take payloads from their arguments; otherwise empty */
+    public static ExecuteResponse encode(List<Execution> executions, List<Command> known) {
         ExecuteResponse.Builder message = ExecuteResponse.newBuilder();
         for (Execution execution : executions) {
-            var encoded = message.addExecutionsBuilder().setReply(encode(execution.reply()));
+            List<Bytes> arguments = known.isEmpty()
+                    ? List.of()
+                    : known.get(message.getExecutionsCount()).arguments();
+            var encoded = message.addExecutionsBuilder()
+                    .setReply(encode(execution.reply()))
+                    .setFence(execution.fence());
             if (execution.delta() != null) {
-                encoded.setDelta(AlgebraCodec.encode(execution.delta()))
+                encoded.setDelta(AlgebraCodec.encode(
+                                PayloadArguments.leaveOut(execution.delta(), arguments, encoded::addPayloadArguments)))
                         .setRequestId(execution.requestId())
-                        .setFence(execution.fence())
                         .setDeleted(execution.effect() == Executed.Effect.DELETED);
             }
         }
@@ -86,15 +98,21 @@ public final class CommandCodec {
                 || response.getExecutionsCount() > request.commands().size()) {
             throw new MalformedException("it has " + response.getExecutionsCount() + " executions");
         }
-        return AlgebraCodec.decodeAll(response.getExecutionsList(), CommandCodec::decode);
+        List<Execution> executions = new ArrayList<>(response.getExecutionsCount());
+        for (var execution : response.getExecutionsList()) {
+            executions.add(decode(execution, request.commands().get(executions.size())));
+        }
+        return executions;
     }
 
-    private static Execution decode(io.dotkv.proto.storage.v1.Execution execution) throws MalformedException {
+    private static Execution decode(io.dotkv.proto.storage.v1.Execution execution, Command command)
+            throws MalformedException {
         Reply reply = decode(execution.getReply());
         if (!execution.hasDelta()) {
-            return Execution.unchanged(reply);
+            return Execution.unchanged(reply).durable(execution.getFence());
         }
-        Delta delta = AlgebraCodec.decode(execution.getDelta());
+        Delta delta = PayloadArguments.restore(
+                AlgebraCodec.decode(execution.getDelta()), command.arguments(), execution.getPayloadArgumentsList());
         if (delta.events().isEmpty()) {
             throw new MalformedException("the change of a command has no event");
         }

@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
@@ -15,6 +16,7 @@ import io.dotkv.storage.grpc.packed.HeldValues;
 import io.dotkv.storage.grpc.packed.PackedCall;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.storage.grpc.packed.PackedRecord;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,10 +89,13 @@ final class CallDispatcher {
                     if (lateNanos > LATE_NANOS) {
                         answer.late(lateNanos);
                     } else {
-                        storage.call(CommandCodec.decode(
-                                        call.getExecute(),
-                                        limits.deadline(call.getExecute().getTimeoutMicros(), now)))
-                                .whenComplete(answer::ofExecute);
+                        Requests.Execute execute = CommandCodec.decode(
+                                call.getExecute(),
+                                limits.deadline(call.getExecute().getTimeoutMicros(), now));
+                        List<Command> known =
+                                call.getExecute().getTakesPayloadArguments() ? execute.commands() : List.of();
+                        storage.call(execute)
+                                .whenComplete((outcome, failure) -> answer.ofExecute(known, outcome, failure));
                     }
                 }
                 case MUTATE -> {

@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
@@ -69,12 +70,12 @@ final class ExchangeReply {
                         reply.orLost(reply().setPaxos(PaxosCodec.encode(step)).build()));
     }
 
-    void ofExecute(@Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
+    void ofExecute(List<Command> known, @Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
         answer(
                 outcome,
                 failure,
                 (reply, done) -> reply.orLost(
-                        reply().setExecuted(CommandCodec.encode(done)).build()));
+                        reply().setExecuted(CommandCodec.encode(done, known)).build()));
     }
 
     private <T> void answer(

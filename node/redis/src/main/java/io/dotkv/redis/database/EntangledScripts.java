@@ -1,0 +1,36 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.kernel.Bytes;
+import java.util.LinkedHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** The scripts that have lately written and then waited for a program that was waiting itself. Any thread. */
+final class EntangledScripts {
+
+    private static final long MEMORY_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final int MAX_SCRIPTS = 1_024;
+
+    /** By the hash of a script. A collision only makes another script take turns too. */
+    private final LinkedHashMap<Integer, Long> sinceNanos = new LinkedHashMap<>();
+
+    private volatile boolean hasAny;
+
+    synchronized void add(Bytes script, long nowNanos) {
+        sinceNanos.putLast(script.hashCode(), nowNanos);
+        if (sinceNanos.size() > MAX_SCRIPTS) {
+            sinceNanos.pollFirstEntry();
+        }
+        hasAny = true;
+    }
+
+    boolean contains(Bytes script, long nowNanos) {
+        if (!hasAny) {
+            return false;
+        }
+        int hash = script.hashCode();
+        synchronized (this) {
+            Long since = sinceNanos.get(hash);
+            return since != null && nowNanos - since < MEMORY_NANOS;
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.ports.Clock;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a program in database 0, under its {@link HeldLatches}. The commands of a script only stage their changes.
+ * The run waits for disks and other replicas once, at its end, and keeps its latches until then.
+ *
+ * <p>The steps follow each other, on any thread.
+ */
+final class LatchedRun {
+
+    /** The time of a script. A command that lists keys would take much longer by itself. */
+    private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final String LISTS_TOO_LONG =
+            "ERR a script or transaction that lists keys has at most 30 s: use SCAN";
+
+    private final CommandSender sender;
+    private final Scope scope;
+    private final HeldLatches latches;
+    private final Clock clock;
+    private final long beganNanos;
+    private final boolean takesTurns;
+    private UnsettledChanges unsettled;
+    private @Nullable CommonTurn turn;
+    private long instantMillis;
+
+    /** The last step. A script that is ended by its time limit may have one under way. */
+    private CompletionStage<?> last = CompletableFuture.completedFuture(null);
+
+    /** Fails if a commit has, whether or not the script catches that error. */
+    private CompletionStage<Void> settled = CompletableFuture.completedFuture(null);
+
+    private boolean isOver;
+
+    LatchedRun(Databases databases, Requester caller, Scope scope, EntangledScripts entangled) {
+        Bytes script = Objects.requireNonNullElse(scope.script(), Bytes.EMPTY);
+        this.sender = new CommandSender(databases, caller, caller.newId().high() | 1);
+        this.scope = scope;
+        this.clock = databases.clock();
+        this.beganNanos = clock.monotonicNanos();
+        this.latches = new HeldLatches(sender, () -> entangled.add(script, beganNanos));
+        this.takesTurns = scope.script() != null
+                && scope.writes()
+                && (scope.keys().isEmpty() || entangled.contains(script, beganNanos));
+        this.unsettled = new UnsettledChanges(sender);
+        this.instantMillis = scope.instantMillis();
+    }
+
+    HeldLatches latches() {
+        return latches;
+    }
+
+    /** The stage completes on the caller's scheduler, and never fails. */
+    CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
+        return new Keys()
+                .carryOut(
+                        sender.caller(),
+                        keyspace -> takeLatches(groups)
+                                .thenCompose(_ -> program.run(keyspace))
+                                .exceptionally(Errors::of)
+                                .thenCompose(reply -> finish().thenApply(_ -> reply)))
+                .whenComplete((_, _) -> latches.release(Errors.ENDED));
+    }
+
+    private CompletionStage<Void> takeLatches(SortedMap<Bytes, Bytes> groups) {
+        return groups.isEmpty()
+                ? latches.take(groups)
+                : awaitTurn(KeyNames.checked(groups.firstEntry().getValue())).thenCompose(_ -> latches.take(groups));
+    }
+
+    /** A user who may not write gets no means to hold up the scripts of others. */
+    private CompletionStage<Void> awaitTurn(Key key) {
+        if (!takesTurns || turn != null || !sender.caller().mayWriteAny(List.of(key.bytes()))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        turn = new CommonTurn(sender, key);
+        return turn.begun();
+    }
+
+    /** Runs a step when the one before it has ended. */
+    private <T> CompletionStage<T> inOrder(boolean isLast, Supplier<CompletionStage<T>> step) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletionStage<?> before;
+        synchronized (this) {
+            CommandException.unless(!isOver, Errors.ENDED);
+            isOver = isLast;
+            before = last;
+            last = ended;
+        }
+        return before.thenCompose(_ -> step.get()).whenComplete((_, _) -> ended.complete(null));
+    }
+
+    private CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin) {
+        return inOrder(
+                false,
+                () -> (unsettled.isFull() ? settleMidway() : settled)
+                        .thenCompose(_ -> awaitTurn(commands.getFirst().key()))
+                        .thenCompose(_ -> latches.step(commands, () -> sendLatched(commands, origin))));
+    }
+
+    private CompletionStage<List<Executed>> sendLatched(List<Command> commands, @Nullable String origin) {
+        return sender.send(commands, instant(), scope.script() == null ? null : unsettled.staged())
+                .thenApply(all -> {
+                    for (int at = 0; at < all.size(); at++) {
+                        unsettled.executed(commands.get(at), all.get(at), origin);
+                    }
+                    return all;
+                });
+    }
+
+    /** All commands of a program take place at one instant. The replica's clock is that of single commands too. */
+    private long instant() {
+        if (instantMillis == 0) {
+            instantMillis = latches.takenAtMillis() != 0 ? latches.takenAtMillis() : clock.wallMillis();
+        }
+        return instantMillis;
+    }
+
+    private CompletionStage<Void> settleMidway() {
+        latches.written();
+        return settleAll();
+    }
+
+    private CompletionStage<Void> settleAll() {
+        UnsettledChanges changes = unsettled;
+        unsettled = new UnsettledChanges(sender);
+        settled = settled.thenCompose(_ -> changes.settle(instantMillis));
+        return settled;
+    }
+
+    private CompletionStage<Void> finish() {
+        return inOrder(true, () -> {
+            if (turn != null) {
+                turn.end();
+            }
+            return latches.hasGivenWay() ? settled : settleAll();
+        });
+    }
+
+    private final class Keys extends DirectKeyspace {
+
+        Keys() {
+            super(0, LatchedRun.this::send);
+        }
+
+        @Override
+        public void requireTimeToList() {
+            latches.endAfter(Math.max(0, beganNanos + LISTING_NANOS - clock.monotonicNanos()), LISTS_TOO_LONG);
+        }
+
+        @Override
+        public CompletionStage<Void> settle() {
+            return inOrder(false, LatchedRun.this::settleMidway);
+        }
+
+        @Override
+        public boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
+            synchronized (LatchedRun.this) {
+                boolean hasRoom = !isOver && !unsettled.isFull();
+                if (hasRoom) {
+                    unsettled.holdBack(effect, sizeBytes);
+                }
+                return hasRoom;
+            }
+        }
+    }
+}

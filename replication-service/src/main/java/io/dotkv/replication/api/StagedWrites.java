@@ -1,0 +1,56 @@
+package io.dotkv.replication.api;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.storage.api.Execution;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of one transaction that replicas have made in memory, and that wait for {@link CommitCommands}. Any
+ * thread.
+ */
+public final class StagedWrites {
+
+    private static final long FULL_BYTES = 1 << 20;
+
+    /** A command, and what it has done at the replica of the node {@code origin}. */
+    public record Write(Command command, CommandId id, NodeId origin, Execution execution) {
+
+        public Delta delta() {
+            return Objects.requireNonNull(execution.delta());
+        }
+    }
+
+    private final List<Write> writes = new ArrayList<>();
+    private final Map<Key, NodeId> origins = new HashMap<>();
+    private long bytes;
+
+    public synchronized void add(Write write) {
+        writes.add(write);
+        origins.put(write.command.key(), write.origin);
+        bytes += write.command.sizeBytes() + write.execution.weightBytes();
+    }
+
+    /** The only node that has the changes of this key; null if the key has none. */
+    public synchronized @Nullable NodeId originOf(Key key) {
+        return origins.get(key);
+    }
+
+    /** In the order in which they were made. */
+    public synchronized List<Write> all() {
+        return List.copyOf(writes);
+    }
+
+    /** Whether they are to be committed before the transaction goes on, which bounds their memory. */
+    public synchronized boolean isFull() {
+        return writes.size() >= RunCommands.MAX_COMMANDS || bytes >= FULL_BYTES;
+    }
+}

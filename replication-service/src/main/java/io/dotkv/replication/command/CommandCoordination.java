@@ -1,0 +1,317 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.coordinate.HeldRequest;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.KeyText;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the deltas of a sequence of commands from their preferred replicas. It has one call at a time, with the next
+ * commands that go to the same replica. So they take effect in order, while the deltas of earlier ones are still on
+ * their way to the other replicas.
+ *
+ * <p>Each event returns the effects to carry out, in order. One thread at a time.
+ */
+final class CommandCoordination {
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(64);
+
+    /** No further command is begun after so many bytes of replies, and no more than that are sent in one call. */
+    static final long CALL_BYTES = 1 << 20;
+
+    /** Nor is one begun after this part of the time, so that each has nearly all of it. */
+    private static final int BEGINNING_PARTS = 10;
+
+    private static final String NO_ANSWER = "no answer";
+    private static final Result<Executed> UNCONFIRMED = new Result.Unknown<>(
+            new Failure(
+                    Failure.Reason.DEADLINE,
+                    "The command has an unknown outcome: one replica has run it, and too few others had confirmed that at its deadline."));
+
+    private final CommandSequence sequence;
+    private final List<Command> commands;
+    private final CommandRoute route = new CommandRoute();
+
+    /** Of the commands that have run or failed. The result is {@link #UNCONFIRMED} while the delta is being sent. */
+    private final List<Result<Executed>> results;
+
+    private final long heldUntilNanos;
+    private final long beginsUntilNanos;
+    private CommandTargets targets;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long replyBytes;
+    private String trouble = NO_ANSWER;
+    private int sent;
+    private int spreading;
+    private boolean hasFailed;
+    private boolean beginsNoMore;
+    private boolean isAnswered;
+
+    CommandCoordination(CommandSequence sequence, CommandTargets targets, long nowNanos) {
+        long leftNanos = sequence.operation().deadlineNanos() - nowNanos;
+        this.sequence = sequence;
+        this.commands = sequence.operation().commands();
+        this.results = new ArrayList<>(commands.size());
+        this.targets = targets;
+        this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, leftNanos / 2);
+        this.beginsUntilNanos = nowNanos + leftNanos / BEGINNING_PARTS;
+    }
+
+    static String subjectOf(Command command) {
+        return "The command " + command.verb().name() + " on key " + KeyText.of(command.key());
+    }
+
+    /** The operation has come in, or a pause is over. */
+    List<CommandEffect> proceed(CommandTargets newest, long nowNanos) {
+        targets = newest;
+        return step(new ArrayList<>(1), nowNanos);
+    }
+
+    /** The key of the next command was brought up to date at this replica, as far as that was possible. */
+    List<CommandEffect> caughtUp(NodeId node) {
+        return beginsNoMore ? List.of() : List.of(execute(node, 1));
+    }
+
+    /** A call has ended. Changes that come after the answer are still sent to the other replicas. */
+    List<CommandEffect> executed(CommandEffect.Execute call, Outcome<List<Execution>> outcome, long nowNanos) {
+        List<CommandEffect> effects = new ArrayList<>(2);
+        sent = 0;
+        trouble = outcome instanceof Outcome.Done ? NO_ANSWER : call.node() + ": " + outcome.trouble();
+        CommandRoute.Next then = switch (outcome) {
+            case Outcome.Done<List<Execution>>(List<Execution> executions) -> {
+                for (int at = 0; at < executions.size(); at++) {
+                    results.add(take(call.from() + at, call.node(), executions.get(at), effects));
+                }
+                route.ran(executions.size());
+                yield CommandRoute.Next.AT_ONCE;
+            }
+            case Outcome.Refused<List<Execution>>(Refusal refusal) -> refused(call.node(), refusal);
+            case Outcome.Unknown<List<Execution>> _ ->
+                route.lost(call.node(), commands.subList(call.from(), call.from() + call.count()));
+        };
+        return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
+    }
+
+    /** The delta of a command has reached its level at so many replicas, or has failed to. */
+    List<CommandEffect> spread(CommandEffect.Spread ended, Result<Integer> copies) {
+        spreading--;
+        results.set(ended.index(), copies.map(count -> executed(ended.execution(), count)));
+        return answerIfWhole(new ArrayList<>(0));
+    }
+
+    /** The next command fails, and none follows. */
+    private List<CommandEffect> stop(Function<String, Failure> failure) {
+        if (!beginsNoMore) {
+            fail(failure.apply(subjectOfNext()), 0);
+            beginsNoMore = true;
+        }
+        return answerIfWhole(new ArrayList<>(1));
+    }
+
+    /** The deadline has passed. */
+    List<CommandEffect> expired() {
+        spreading = 0;
+        return stop(subject ->
+                new Failure(Failure.Reason.DEADLINE, subject + " was not done before its deadline (" + trouble + ")."));
+    }
+
+    /** A call or a pause was asked for, and does not take place. No further command is begun. */
+    List<CommandEffect> notSent(Function<String, Failure> failure) {
+        sent = 0;
+        return stop(failure);
+    }
+
+    /** The memory of the replies so far. */
+    long replyBytes() {
+        return replyBytes;
+    }
+
+    private List<CommandEffect> step(List<CommandEffect> effects, long nowNanos) {
+        while (!beginsNoMore && !hasDoneEnough(nowNanos)) {
+            CommandEffect call = beginNext(nowNanos);
+            if (call != null) {
+                effects.add(call);
+                return effects;
+            }
+        }
+        beginsNoMore = true;
+        return answerIfWhole(effects);
+    }
+
+    private boolean hasDoneEnough(long nowNanos) {
+        return results.size() == commands.size()
+                || (results.size() >= Math.max(1, sequence.required())
+                        && route.doubtful() == 0
+                        && (hasFailed || replyBytes > CALL_BYTES || nowNanos - beginsUntilNanos > 0));
+    }
+
+    /** Returns null if there is nothing to wait for, and the next step follows at once. */
+    private @Nullable CommandEffect beginNext(long nowNanos) {
+        Command command = commands.get(results.size());
+        PartitionId partition = targets.partitionOf(command.key());
+        Failure tooFew = targets.tooFew(partition, command);
+        NodeId node = replicaOf(partition, command);
+        if (tooFew != null) {
+            trouble = "too few replicas can be reached";
+            if (route.doubtful() > 0 || nowNanos - heldUntilNanos < 0) {
+                return pause();
+            }
+            fail(tooFew, 0);
+        } else if (node != null) {
+            return needsCatchUp(partition, node, command)
+                    ? new CommandEffect.CatchUp(node, command.key())
+                    : execute(node, runLength(node));
+        } else if (route.exhausted() == CommandRoute.Next.AFTER_PAUSE) {
+            NodeId origin = originOf(command);
+            if (origin == null) {
+                return pause();
+            }
+            fail(
+                    new Failure(
+                            Failure.Reason.TOO_FEW_REPLICAS,
+                            subjectOfNext() + " was not done: node " + origin
+                                    + " has failed, and only that node has what the transaction has written to the key."),
+                    0);
+        }
+        return null;
+    }
+
+    private @Nullable NodeId replicaOf(PartitionId partition, Command command) {
+        NodeId origin = originOf(command);
+        return targets.preferred(
+                partition, node -> (origin == null || origin.equals(node)) && route.mayRunAt(node, command));
+    }
+
+    /** A transaction stays with the replica that has its staged changes of a key, so that it reads its own writes. */
+    private @Nullable NodeId originOf(Command command) {
+        StagedWrites staged = sequence.operation().staged();
+        return staged == null ? null : staged.originOf(command.key());
+    }
+
+    private boolean needsCatchUp(PartitionId partition, NodeId node, Command command) {
+        return !command.isLatchOperation() && targets.mayLag(partition, node) && originOf(command) == null;
+    }
+
+    /** How many of the next commands go to this replica, as the first does. */
+    private int runLength(NodeId node) {
+        int from = results.size();
+        long bytes = commands.get(from).sizeBytes();
+        int steps = commands.get(from).arguments().size();
+        int end = from + 1;
+        for (; end < commands.size() && bytes < CALL_BYTES && steps < Requests.Execute.STEPS; end++) {
+            Command command = commands.get(end);
+            if (!targets.isSingleNode() && !goesAtOnceTo(node, command)) {
+                break;
+            }
+            bytes += command.sizeBytes();
+            steps += command.arguments().size();
+        }
+        return end - from;
+    }
+
+    private boolean goesAtOnceTo(NodeId node, Command command) {
+        PartitionId partition = targets.partitionOf(command.key());
+        return node.equals(replicaOf(partition, command))
+                && targets.tooFew(partition, command) == null
+                && !needsCatchUp(partition, node, command);
+    }
+
+    private CommandEffect execute(NodeId node, int count) {
+        sent = count;
+        return new CommandEffect.Execute(node, results.size(), count, route.doubtful() > 0, route.acceptsLag());
+    }
+
+    private CommandEffect pause() {
+        CommandEffect pause = new CommandEffect.Pause(pauseNanos);
+        pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+        return pause;
+    }
+
+    private CommandRoute.Next refused(NodeId node, Refusal refusal) {
+        CommandRoute.Next then = route.refused(node, refusal);
+        if (then == CommandRoute.Next.GIVE_UP && !beginsNoMore) {
+            fail(
+                    FailureMessages.refused(subjectOfNext(), node, refusal),
+                    refusal.cause() == Refusal.Cause.ALREADY_APPLIED ? 1 : 0);
+        }
+        return then;
+    }
+
+    private Result<Executed> take(int index, NodeId node, Execution answered, List<CommandEffect> effects) {
+        Execution execution = answered;
+        replyBytes += Reply.weightBytes(answered.reply());
+        if (!sequence.confirmed().isEmpty()) {
+            if (!(answered.reply() instanceof Reply.Int)) {
+                return unknown(index, node + " has restarted since it ran the command");
+            }
+            execution = sequence.confirmed().get(index).execution().durable(answered.fence());
+        }
+        if (execution.delta() == null) {
+            return new Result.Done<>(executed(execution, 0));
+        } else if (sequence.isDeferred()) {
+            CommandId id = sequence.operation().id().plus(index);
+            effects.add(new CommandEffect.Stage(new StagedWrites.Write(commands.get(index), id, node, execution)));
+            return new Result.Done<>(executed(execution, 0));
+        } else if (targets.isSingleNode()) {
+            return new Result.Done<>(executed(execution, 1));
+        }
+        spreading++;
+        effects.add(new CommandEffect.Spread(index, node, execution));
+        return UNCONFIRMED;
+    }
+
+    private static Executed executed(Execution execution, int copies) {
+        return new Executed(execution.reply(), execution.effect(), copies);
+    }
+
+    /** Ends the next command with a failure, and all that may have run with it. */
+    private void fail(Failure failure, int applied) {
+        int open = Math.max(applied, Math.max(sent, route.doubtful()));
+        for (int left = Math.max(1, open); left > 0; left--) {
+            int index = results.size();
+            results.add(
+                    open > 0 && commands.get(index).verb().writes()
+                            ? unknown(index, trouble)
+                            : new Result.NotApplied<>(failure));
+        }
+        route.ran(open);
+        hasFailed = true;
+    }
+
+    private Result<Executed> unknown(int index, String why) {
+        return new Result.Unknown<>(new Failure(
+                Failure.Reason.LEVEL_LOST,
+                subjectOf(sequence.original(index)) + " has an unknown outcome (" + why
+                        + "). It may have been applied, or may still be."));
+    }
+
+    private String subjectOfNext() {
+        return subjectOf(sequence.original(results.size()));
+    }
+
+    private List<CommandEffect> answerIfWhole(List<CommandEffect> effects) {
+        if (beginsNoMore && spreading == 0 && !isAnswered) {
+            isAnswered = true;
+            effects.add(new CommandEffect.Answer(List.copyOf(results)));
+        }
+        return effects;
+    }
+}

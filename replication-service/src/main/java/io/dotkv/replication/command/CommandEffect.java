@@ -1,0 +1,33 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Executed;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.coordinate.RunningCoordination;
+import io.dotkv.storage.api.Execution;
+import java.util.List;
+
+/** An effect of a {@link CommandCoordination}. Commands are named by their index in its operation. */
+sealed interface CommandEffect {
+
+    /** Have a replica run consecutive commands. */
+    record Execute(NodeId node, int from, int count, boolean mayHaveRun, boolean acceptsLag)
+            implements CommandEffect, RunningCoordination.Call {}
+
+    /** Read the key at a quorum, and send what is found to the replica. */
+    record CatchUp(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
+
+    /** Resume after a time, under the newest layout. */
+    record Pause(long nanos) implements CommandEffect, RunningCoordination.Call {}
+
+    /** Send a change that is durable at its origin to the other replicas. */
+    record Spread(int index, NodeId origin, Execution execution) implements CommandEffect, RunningCoordination.Call {}
+
+    /** Keep a change that is not durable yet for the commit of its transaction. */
+    record Stage(StagedWrites.Write write) implements CommandEffect {}
+
+    /** Answer with the results of the first commands. */
+    record Answer(List<Result<Executed>> results) implements CommandEffect, RunningCoordination.Reply {}
+}

@@ -1,0 +1,32 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
+import java.util.List;
+
+/**
+ * Commands that run one after the other.
+ *
+ * @param required how many of the first commands are attempted even after a failure, or with large or slow replies.
+ *     Later commands of the same pipeline may have run elsewhere
+ * @param confirmed if the commands confirm staged changes, the change for each; otherwise empty
+ */
+record CommandSequence(RunCommands operation, int required, List<StagedWrites.Write> confirmed) {
+
+    CommandSequence(RunCommands operation, int required) {
+        this(operation, required, List.of());
+    }
+
+    /** Whether replicas answer before the changes are durable. */
+    boolean isDeferred() {
+        return operation.staged() != null && confirmed.isEmpty();
+    }
+
+    /** The command as its client knows it. */
+    Command original(int index) {
+        return confirmed.isEmpty()
+                ? operation.commands().get(index)
+                : confirmed.get(index).command();
+    }
+}

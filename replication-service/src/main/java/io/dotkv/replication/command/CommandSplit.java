@@ -1,0 +1,118 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Verb;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.storage.api.Requests;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides a list among the places that serve its items, and puts the results back into the order of the list.
+ * Immutable.
+ */
+final class CommandSplit {
+
+    /** The replies before a write cannot be dropped and fetched again, so their number bounds the memory of a split. */
+    private static final int MAX_KEPT_REPLIES = 32;
+
+    private final int size;
+    private final List<List<Integer>> shares;
+
+    /** @param places for each item, a value that is equal for the items of one share */
+    CommandSplit(List<?> places) {
+        LinkedHashMap<Object, List<Integer>> byPlace = new LinkedHashMap<>();
+        for (int index = 0; index < places.size(); index++) {
+            byPlace.computeIfAbsent(places.get(index), _ -> new ArrayList<>()).add(index);
+        }
+        this.size = places.size();
+        this.shares = List.copyOf(byPlace.sequencedValues());
+    }
+
+    /**
+     * The places of as many of the first commands as may run side by side.
+     *
+     * @param placeOf gives null for a command that has to wait for something
+     */
+    static <P> List<P> placesOfFirst(List<Command> commands, Function<Command, @Nullable P> placeOf) {
+        List<P> places = new ArrayList<>(commands.size());
+        int replies = 0;
+        int steps = 0;
+        for (Command command : commands) {
+            P place = placeOf.apply(command);
+            if (place == null
+                    || steps >= Requests.Execute.STEPS
+                    || (replies >= MAX_KEPT_REPLIES && command.verb().writes())) {
+                break;
+            }
+            places.add(place);
+            replies += command.effect() == Verb.Effect.WRITE ? 0 : 1;
+            steps += command.arguments().size();
+        }
+        return places;
+    }
+
+    /** How many of the first commands need a result once they all have been sent: those up to the last write. */
+    static int required(List<Command> commands) {
+        int required = commands.size();
+        while (required > 1 && !commands.get(required - 1).verb().writes()) {
+            required--;
+        }
+        return required;
+    }
+
+    int shares() {
+        return shares.size();
+    }
+
+    /** The items of one share, in their order. The list can be changed. */
+    <T> List<T> share(int number, List<T> items) {
+        List<T> share = new ArrayList<>(2 * shares.get(number).size());
+        shares.get(number).forEach(index -> share.add(items.get(index)));
+        return share;
+    }
+
+    /** How many items of a share are among so many first items of the list. */
+    int countAmongFirst(int number, int first) {
+        int found = Collections.binarySearch(shares.get(number), first);
+        return found < 0 ? -found - 1 : found;
+    }
+
+    /**
+     * The results of the first items. A required item that its share has not begun fails as the share did. Behind the
+     * required items, the results end at the first that is missing.
+     */
+    <T> List<Result<T>> join(List<Result<List<Result<T>>>> ofShares, int required) {
+        List<@Nullable Result<T>> placed = new ArrayList<>(Collections.nCopies(size, null));
+        for (int number = 0; number < shares.size(); number++) {
+            List<Integer> share = shares.get(number);
+            List<Result<T>> results = switch (ofShares.get(number)) {
+                case Result.Done<List<Result<T>>>(List<Result<T>> some) -> some;
+                case Result.Failed<?> refused -> List.of(new Result.NotApplied<>(refused.failure()));
+            };
+            for (int at = 0; at < share.size() && (at < results.size() || share.get(at) < required); at++) {
+                placed.set(share.get(at), at < results.size() ? results.get(at) : notBegun(results.getLast()));
+            }
+        }
+        List<Result<T>> joined = new ArrayList<>(size);
+        for (Result<T> result : placed) {
+            if (result == null) {
+                break;
+            }
+            joined.add(result);
+        }
+        return joined;
+    }
+
+    private static <T> Result<T> notBegun(Result<T> last) {
+        Failure.Reason reason =
+                last instanceof Result.NotApplied<T>(Failure failure) ? failure.reason() : Failure.Reason.DEADLINE;
+        return new Result.NotApplied<>(new Failure(
+                reason, "The command was not done, because an earlier command for the same replica has failed."));
+    }
+}

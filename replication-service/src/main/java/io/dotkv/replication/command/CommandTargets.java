@@ -1,0 +1,29 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Failure;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What the coordination of commands asks about the replicas. The answers may change from one event to the next. */
+interface CommandTargets {
+
+    PartitionId partitionOf(Key key);
+
+    /** The first reachable replica that passes the test, in the order that all nodes share; null if there is none. */
+    @Nullable
+    NodeId preferred(PartitionId partition, Predicate<NodeId> test);
+
+    /** Null if enough replicas can be reached for the level of the command, and otherwise the failure. */
+    @Nullable
+    Failure tooFew(PartitionId partition, Command command);
+
+    /** Whether a replica may lack acknowledged writes. */
+    boolean mayLag(PartitionId partition, NodeId node);
+
+    /** Whether the cluster has one node, so that a change is sent nowhere. */
+    boolean isSingleNode();
+}

@@ -1,0 +1,43 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+
+/** Begins sequences of commands. Any thread. */
+@FunctionalInterface
+interface SequenceRunner {
+
+    CompletionStage<Result<List<Result<Executed>>>> run(CommandSequence sequence);
+
+    /** Runs the sequences of all shares side by side, and gives the results of each. */
+    default CompletionStage<List<Result<List<Result<Executed>>>>> runShares(
+            CommandSplit split, IntFunction<CommandSequence> sequenceOf) {
+        CompletionStage<List<Result<List<Result<Executed>>>>> all =
+                CompletableFuture.completedFuture(new ArrayList<>(split.shares()));
+        for (int share = 0; share < split.shares(); share++) {
+            all = all.thenCombine(run(sequenceOf.apply(share)), (earlier, result) -> {
+                earlier.add(result);
+                return earlier;
+            });
+        }
+        return all;
+    }
+
+    /** Runs commands on latches that never wait, with one call for each node, and gives the results of all. */
+    default CompletionStage<List<Result<Executed>>> runUnordered(RunCommands operation, List<NodeId> nodes) {
+        CommandSplit split = new CommandSplit(nodes);
+        return runShares(split, number -> {
+                    List<Command> share = split.share(number, operation.commands());
+                    return new CommandSequence(operation.with(share, operation.id(), operation.holder()), share.size());
+                })
+                .thenApply(results -> split.join(results, nodes.size()));
+    }
+}

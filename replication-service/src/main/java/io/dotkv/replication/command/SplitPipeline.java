@@ -1,0 +1,127 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the commands of a pipeline at several shards side by side, so that other clients still see them take effect in
+ * order. It first latches their keys. Then each shard runs its share and releases the keys. Whoever has seen a later
+ * command therefore waits for the latch of an earlier one.
+ *
+ * <p>It never waits for a latch while it holds one, so it takes part in no deadlock. It runs only the commands before
+ * the first key that was not free.
+ */
+final class SplitPipeline {
+
+    /** Latches that have taken longer than this could end before the commands arrive. */
+    private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 2;
+
+    private final RunCommands operation;
+    private final List<TopologyTargets.Shard> shards;
+    private final SequenceRunner runner;
+    private final Clock clock;
+    private final long holder;
+
+    /** @param shards where each of the first commands runs */
+    SplitPipeline(RunCommands operation, List<TopologyTargets.Shard> shards, SequenceRunner runner, Clock clock) {
+        this.operation = operation;
+        this.shards = shards;
+        this.runner = runner;
+        this.clock = clock;
+        this.holder = ownsLatches() ? operation.id().high() | 1 : operation.holder();
+    }
+
+    /** A transaction keeps the latches until it ends. */
+    private boolean ownsLatches() {
+        return operation.holder() == 0;
+    }
+
+    CompletionStage<Result<List<Result<Executed>>>> start() {
+        long beganNanos = clock.monotonicNanos();
+        return onLatches(Verbs.TRY_HOLD, _ -> true).thenCompose(held -> {
+            int count = 0;
+            while (count < held.size()
+                    && held.get(count) instanceof Result.Done<Executed>(Executed each)
+                    && each.reply() instanceof Reply.Int) {
+                count++;
+            }
+            if (count > 0 && clock.monotonicNanos() - beganNanos < FRESH_NANOS) {
+                return run(operation.commands().subList(0, count));
+            }
+            release(_ -> true);
+            return runner.run(new CommandSequence(
+                    operation.with(operation.commands().subList(0, 1), operation.id(), operation.holder()), 1));
+        });
+    }
+
+    private CompletionStage<Result<List<Result<Executed>>>> run(List<Command> latched) {
+        if (latched.size() < shards.size()) {
+            Set<Key> needed = latched.stream().map(Command::key).collect(Collectors.toSet());
+            release(key -> !needed.contains(key));
+        }
+        CommandSplit split = new CommandSplit(shards.subList(0, latched.size()));
+        int required = CommandSplit.required(latched);
+        return runner.runShares(split, number -> {
+                    List<Command> share = split.share(number, latched);
+                    for (int at = 0, end = ownsLatches() ? share.size() : 0; at < end; at++) {
+                        share.add(Command.of(Verbs.RELEASE, share.get(at).key()));
+                    }
+                    CommandId firstId = operation.id().plus(number * 2 * latched.size());
+                    return new CommandSequence(
+                            operation.with(share, firstId, holder), split.countAmongFirst(number, required));
+                })
+                .thenApply(results -> {
+                    if (countDone(results) < 2 * latched.size()) {
+                        release(_ -> true);
+                    }
+                    return new Result.Done<>(split.join(results, required));
+                });
+    }
+
+    private static int countDone(List<Result<List<Result<Executed>>>> ofShares) {
+        int count = 0;
+        for (Result<List<Result<Executed>>> share : ofShares) {
+            if (share instanceof Result.Done<List<Result<Executed>>>(List<Result<Executed>> results)
+                    && results.getLast() instanceof Result.Done) {
+                count += results.size();
+            }
+        }
+        return count;
+    }
+
+    /** A latch that this does not reach ends with its lease. */
+    private void release(Predicate<Key> isMeant) {
+        if (ownsLatches()) {
+            var _ = onLatches(Verbs.RELEASE, isMeant);
+        }
+    }
+
+    private CompletionStage<List<Result<Executed>>> onLatches(Verb verb, Predicate<Key> isMeant) {
+        List<Command> commands = new ArrayList<>(shards.size());
+        List<NodeId> nodes = new ArrayList<>(shards.size());
+        for (int index = 0; index < shards.size(); index++) {
+            Key key = operation.commands().get(index).key();
+            if (isMeant.test(key)) {
+                commands.add(Command.of(verb, key));
+                nodes.add(shards.get(index).node());
+            }
+        }
+        return runner.runUnordered(operation.with(commands, operation.id(), holder), nodes);
+    }
+}

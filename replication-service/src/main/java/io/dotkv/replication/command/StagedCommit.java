@@ -1,0 +1,85 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.storage.api.Execution;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out one {@link CommitCommands}. All shards that have staged changes confirm them side by side. If a replica
+ * has failed meanwhile, its commands are retried under their ids, like commands whose answer was lost.
+ */
+record StagedCommit(CommitCommands commit, SequenceRunner runner) {
+
+    /** @param shards where each of the writes is staged */
+    CompletionStage<Result<Integer>> start(List<StagedWrites.Write> writes, List<?> shards) {
+        CommandSplit split = new CommandSplit(shards);
+        return runner.runShares(split, number -> confirming(split.share(number, writes)))
+                .thenCompose(results -> settle(writes, split.join(results, writes.size())));
+    }
+
+    private CommandSequence confirming(List<StagedWrites.Write> share) {
+        List<Command> commands = new ArrayList<>(share.size());
+        share.forEach(write -> commands.add(Execution.confirmationOf(write.delta())));
+        return new CommandSequence(operation(commands, share.getFirst().id(), commit.staged()), share.size(), share);
+    }
+
+    /** @param staged null for a retry, which may go to any replica */
+    private RunCommands operation(List<Command> commands, CommandId id, @Nullable StagedWrites staged) {
+        return new RunCommands(
+                commands,
+                commit.level(),
+                id,
+                commit.holder(),
+                commit.instantMillis(),
+                staged,
+                staged == null,
+                commit.deadlineNanos());
+    }
+
+    private CompletionStage<Result<Integer>> settle(List<StagedWrites.Write> writes, List<Result<Executed>> confirmed) {
+        CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
+        for (int index = 0; index < writes.size(); index++) {
+            StagedWrites.Write write = writes.get(index);
+            Result<Executed> result = confirmed.get(index);
+            all = result instanceof Result.NotApplied<Executed>(Failure failure)
+                            && failure.reason() == Failure.Reason.TOO_FEW_REPLICAS
+                            && write.command().isRepeatable()
+                    ? all.thenCompose(soFar -> retry(write).thenApply(again -> both(soFar, write, again)))
+                    : all.thenApply(soFar -> both(soFar, write, result));
+        }
+        return all;
+    }
+
+    private CompletionStage<Result<Executed>> retry(StagedWrites.Write write) {
+        return runner.run(new CommandSequence(operation(List.of(write.command()), write.id(), null), 1))
+                .thenApply(result -> result.flatMap(List::getFirst));
+    }
+
+    /** The transaction has acted on the first reply, so a retry counts only if it has done the same. */
+    private static Result<Integer> both(Result<Integer> soFar, StagedWrites.Write write, Result<Executed> result) {
+        if (result instanceof Result.Done<Executed>(Executed done)
+                && done.copies() > 0
+                && done.reply().equals(write.execution().reply())) {
+            return soFar.map(copies -> Math.min(copies, done.copies()));
+        }
+        return soFar.flatMap(
+                _ -> new Result.Unknown<>(
+                        result instanceof Result.Unknown<Executed>(Failure failure)
+                                ? failure
+                                : new Failure(
+                                        Failure.Reason.LEVEL_LOST,
+                                        CommandCoordination.subjectOf(write.command()) + " has run at node "
+                                                + write.origin()
+                                                + ", which has not confirmed that it is durable. The script or transaction may be applied in part.")));
+    }
+}

@@ -1,0 +1,83 @@
+package io.dotkv.replication.command;
+
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.route.Candidates;
+import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.replication.route.Quorum;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of commands under one topology. Any thread. */
+record TopologyTargets(Topology topology, Consistency level, LagCheck lag) implements CommandTargets {
+
+    /** A shard of a storage. The commands for one of them travel in one call, and share one sync. */
+    record Shard(NodeId node, int number) {}
+
+    @Override
+    public PartitionId partitionOf(Key key) {
+        return topology.partitionOf(key);
+    }
+
+    @Override
+    public @Nullable NodeId preferred(PartitionId partition, Predicate<NodeId> test) {
+        for (ReplicaClient replica : topology.ranked(partition)) {
+            if (replica.isReachable() && test.test(replica.node())) {
+                return replica.node();
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable Failure tooFew(PartitionId partition, Command command) {
+        if (topology.hasEnough(partition, level, command.verb().writes())) {
+            return null;
+        }
+        Candidates candidates = topology.candidates(partition, topology.preferred(partition), level);
+        Quorum quorum = command.verb().writes() ? candidates.writes() : candidates.reads();
+        return FailureMessages.tooFew(
+                CommandCoordination.subjectOf(command), candidates, quorum, candidates.reachable());
+    }
+
+    @Override
+    public boolean mayLag(PartitionId partition, NodeId node) {
+        return !topology.isAlone(partition) && lag.mayLag(topology, partition, topology.replica(node));
+    }
+
+    @Override
+    public boolean isSingleNode() {
+        return topology.all().size() == 1;
+    }
+
+    boolean isSingleShard() {
+        return isSingleNode() && topology.all().getFirst().shards() == 1;
+    }
+
+    /** Where a command runs; null if it has to wait for replicas, or for its key to be updated. */
+    @Nullable
+    Shard shardOf(Command command) {
+        PartitionId partition = partitionOf(command.key());
+        NodeId node = preferred(partition, _ -> true);
+        return node == null || tooFew(partition, command) != null || mayLag(partition, node)
+                ? null
+                : shardOf(partition, node);
+    }
+
+    /** Until a storage has told the number of its shards, each partition counts as one. */
+    Shard shardOf(PartitionId partition, NodeId node) {
+        int shards = topology.find(node).map(ReplicaClient::shards).orElse(0);
+        return new Shard(node, shards == 0 ? partition.number() : partition.number() % shards);
+    }
+
+    /** The replica that comes first for a key, whether it can be reached or not. So all nodes name the same one. */
+    NodeId homeOf(Key key) {
+        return topology.ranked(partitionOf(key)).getFirst().node();
+    }
+}

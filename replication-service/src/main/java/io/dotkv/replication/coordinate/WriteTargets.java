@@ -1,0 +1,34 @@
+package io.dotkv.replication.coordinate;
+
+import com.google.common.collect.Maps;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.route.Candidates;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** The storages to which a write goes under one topology. Their indexes are those of the candidates. */
+record WriteTargets(
+        Topology topology,
+        PartitionId partition,
+        List<ReplicaClient> replicas,
+        Map<Integer, Topology.Fallback> fallbacks,
+        Candidates candidates) {
+
+    static WriteTargets of(Topology topology, Key key, Consistency level, boolean isSloppy) {
+        PartitionId partition = topology.partitionOf(key);
+        ReplicaClient[] replicas = topology.preferred(partition);
+        Candidates candidates = topology.candidates(partition, replicas, level);
+        Map<Integer, Topology.Fallback> fallbacks = Map.of();
+        if (isSloppy && !candidates.writes().isReachedBy(candidates.reachable())) {
+            fallbacks = topology.fallbacks(partition, replicas);
+            candidates = candidates.with(Maps.transformValues(
+                    fallbacks, fallback -> fallback.keeper().node()));
+        }
+        return new WriteTargets(topology, partition, Arrays.asList(replicas), fallbacks, candidates);
+    }
+}

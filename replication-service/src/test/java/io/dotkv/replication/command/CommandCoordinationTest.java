@@ -1,0 +1,263 @@
+package io.dotkv.replication.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.HybridTime;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.MultiValueRegister;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.VersionVector;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.command.CommandEffect.Answer;
+import io.dotkv.replication.command.CommandEffect.CatchUp;
+import io.dotkv.replication.command.CommandEffect.Execute;
+import io.dotkv.replication.command.CommandEffect.Pause;
+import io.dotkv.replication.command.CommandEffect.Spread;
+import io.dotkv.replication.command.CommandEffect.Stage;
+import io.dotkv.replication.coordinate.HeldRequest;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The first letter of a key names its preferred replica. */
+class CommandCoordinationTest {
+
+    private static final NodeId A = new NodeId("a");
+    private static final NodeId B = new NodeId("b");
+    private static final NodeId C = new NodeId("c");
+    private static final CommandId ID = new CommandId(1, 0);
+    private static final long DEADLINE = TimeUnit.SECONDS.toNanos(5);
+    private static final Execution READ = Execution.unchanged(Reply.NIL);
+    private static final Execution CHANGE = Execution.staged(
+            Reply.OK,
+            Executed.Effect.CHANGED,
+            MultiValueRegister.replaceCovered(
+                    Key.of("a"),
+                    new Dot(new Actor(1, 1), 1),
+                    HybridTime.ofMillis(1),
+                    Bytes.utf8("v"),
+                    VersionVector.NONE),
+            "id");
+    private static final Outcome<List<Execution>> LOST = Outcome.unknown("the connection broke");
+
+    private final Set<NodeId> down = new HashSet<>();
+    private final Set<NodeId> lagging = new HashSet<>();
+    private final CommandTargets targets = new CommandTargets() {
+        @Override
+        public PartitionId partitionOf(Key key) {
+            return new PartitionId(key.bytes().array()[0] - 'a');
+        }
+
+        @Override
+        public @Nullable NodeId preferred(PartitionId partition, Predicate<NodeId> test) {
+            return Stream.of(A, B, C, A, B)
+                    .skip(partition.number())
+                    .filter(node -> !down.contains(node))
+                    .filter(test)
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        @Override
+        public @Nullable Failure tooFew(PartitionId partition, Command command) {
+            return down.size() < 2 ? null : new Failure(Failure.Reason.TOO_FEW_REPLICAS, "too few");
+        }
+
+        @Override
+        public boolean mayLag(PartitionId partition, NodeId node) {
+            return lagging.contains(node);
+        }
+
+        @Override
+        public boolean isSingleNode() {
+            return false;
+        }
+    };
+
+    @Test
+    void neighboursWithOneReplicaShareACallAndTheNextDoesNotWaitForTheirDeltas() {
+        CommandCoordination run = of(1, null, "incr a1", "get a2", "get b1");
+        Spread spread = new Spread(0, A, CHANGE);
+
+        assertThat(run.proceed(targets, 0)).containsExactly(call(A, 0, 2));
+        assertThat(run.executed(call(A, 0, 2), done(CHANGE, READ), 0)).containsExactly(spread, call(B, 2, 1));
+        assertThat(run.executed(call(B, 2, 1), done(READ), 0)).isEmpty();
+        assertThat(endings(run.spread(spread, new Result.Done<>(2)))).isEqualTo("Done Done Done");
+    }
+
+    @Test
+    void anIncrementWithoutAnAnswerIsRetriedAtTheNextReplica() {
+        assertThat(lostAtA("incr a").proceed(targets, 0)).containsExactly(new Execute(B, 0, 1, true, false));
+    }
+
+    @Test
+    void aPopWithoutAnAnswerGoesToNoOtherReplicaAndEndsUnknown() {
+        CommandCoordination run = lostAtA("lpop a");
+
+        assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Pause.class);
+        assertThat(endings(run.expired())).isEqualTo("Unknown");
+    }
+
+    private CommandCoordination lostAtA(String line) {
+        CommandCoordination run = started(1, line);
+        assertThat(run.executed(call(A, 0, 1), LOST, 0)).singleElement().isInstanceOf(Pause.class);
+        down.add(A);
+        return run;
+    }
+
+    @Test
+    void aBusyReplicaIsWaitedForAndOneThatCannotServeIsPassedOver() {
+        CommandCoordination run = started(1, "incr a");
+
+        assertThat(run.executed(call(A, 0, 1), refused(Refusal.Reason.OVERLOADED), 0))
+                .singleElement()
+                .isInstanceOf(Pause.class);
+        assertThat(run.proceed(targets, 0)).containsExactly(call(A, 0, 1));
+        assertThat(run.executed(call(A, 0, 1), refused(Refusal.Reason.NOT_VOTING), 0))
+                .containsExactly(call(B, 0, 1));
+    }
+
+    @Test
+    void aReplicaThatMayLagGetsEachKeyFirst() {
+        lagging.add(A);
+        CommandCoordination run = of(1, null, "get a1", "get a2");
+
+        assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(A, Key.of("a1")));
+        assertThat(run.caughtUp(A)).containsExactly(call(A, 0, 1));
+    }
+
+    @Test
+    void withoutEnoughReplicasACommandWaitsASecondAndIsNotApplied() {
+        down.addAll(List.of(B, C));
+        CommandCoordination run = of(1, null, "incr a", "incr a");
+
+        assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Pause.class);
+        assertThat(endings(run.proceed(targets, HeldRequest.LONGEST_NANOS))).isEqualTo("NotApplied");
+    }
+
+    @Test
+    void aChangeThatComesAfterTheDeadlineIsStillSentToTheOthers() {
+        CommandCoordination run = started(1, "incr a", "get a", "incr b");
+        Spread spread = new Spread(0, A, CHANGE);
+
+        assertThat(endings(run.expired())).isEqualTo("Unknown NotApplied");
+        assertThat(run.executed(call(A, 0, 2), done(CHANGE, READ), DEADLINE)).containsExactly(spread);
+        assertThat(run.spread(spread, new Result.Done<>(2))).isEmpty();
+    }
+
+    @Test
+    void aDeltaThatHasNotReachedItsLevelAtTheDeadlineIsUnknown() {
+        CommandCoordination run = started(1, "incr a", "get a");
+        run.executed(call(A, 0, 2), done(CHANGE, READ), 0);
+
+        assertThat(endings(run.expired())).isEqualTo("Unknown Done");
+    }
+
+    @Test
+    void onlyRequiredCommandsBeginAfterAFailure() {
+        CommandCoordination run = started(2, "incr a", "get b", "get c");
+
+        assertThat(run.executed(call(A, 0, 1), refused(Refusal.Reason.CHANGE_IMPOSSIBLE), 0))
+                .containsExactly(call(B, 1, 1));
+        assertThat(endings(run.executed(call(B, 1, 1), done(READ), 0))).isEqualTo("NotApplied Done");
+    }
+
+    @Test
+    void aStagedChangeIsAnsweredAtOnceAndSentNowhere() {
+        CommandCoordination run = of(1, new StagedWrites(), "incr a");
+        run.proceed(targets, 0);
+
+        assertThat(run.executed(call(A, 0, 1), done(CHANGE), 0))
+                .containsExactly(
+                        new Stage(stagedAt(A).all().getFirst()),
+                        new Answer(List.of(new Result.Done<>(new Executed(Reply.OK, Executed.Effect.CHANGED, 0)))));
+    }
+
+    @Test
+    void aTransactionReadsAKeyOnlyWhereItHasWrittenIt() {
+        assertThat(of(1, stagedAt(B), "get a").proceed(targets, 0)).containsExactly(call(B, 0, 1));
+        down.add(B);
+        assertThat(endings(of(1, stagedAt(B), "get a").proceed(targets, 0))).isEqualTo("NotApplied");
+    }
+
+    @Test
+    void aStagedChangeIsSentOnlyIfItsReplicaConfirmsIt() {
+        assertThat(confirmedWith(Execution.unchanged(Reply.of(1)).durable(9)))
+                .containsExactly(new Spread(0, A, CHANGE.durable(9)));
+        assertThat(endings(confirmedWith(READ))).isEqualTo("Unknown");
+    }
+
+    private List<CommandEffect> confirmedWith(Execution answer) {
+        StagedWrites staged = stagedAt(A);
+        CommandCoordination run = new CommandCoordination(
+                new CommandSequence(operation(staged, ".confirm a"), 1, staged.all()), targets, 0);
+        run.proceed(targets, 0);
+        return run.executed(call(A, 0, 1), done(answer), 0);
+    }
+
+    private static StagedWrites stagedAt(NodeId node) {
+        StagedWrites staged = new StagedWrites();
+        staged.add(new StagedWrites.Write(Command.of(Verbs.named("incr"), Key.of("a")), ID, node, CHANGE));
+        return staged;
+    }
+
+    private CommandCoordination started(int required, String... lines) {
+        CommandCoordination run = of(required, null, lines);
+        run.proceed(targets, 0);
+        return run;
+    }
+
+    private CommandCoordination of(int required, @Nullable StagedWrites staged, String... lines) {
+        return new CommandCoordination(new CommandSequence(operation(staged, lines), required), targets, 0);
+    }
+
+    static RunCommands operation(@Nullable StagedWrites staged, String... lines) {
+        List<Command> commands = Stream.of(lines)
+                .map(line -> line.split(" "))
+                .map(words -> Command.of(Verbs.named(words[0]), Key.of(words[1])))
+                .toList();
+        return new RunCommands(commands, Consistency.QUORUM, ID, 0, 0, staged, false, DEADLINE);
+    }
+
+    private static Execute call(NodeId node, int from, int count) {
+        return new Execute(node, from, count, false, false);
+    }
+
+    private static Outcome<List<Execution>> done(Execution... executions) {
+        return Outcome.done(List.of(executions));
+    }
+
+    private static Outcome<List<Execution>> refused(Refusal.Reason reason) {
+        return Outcome.refused(new Refusal(reason, 0, "the detail"));
+    }
+
+    private static String endings(List<CommandEffect> effects) {
+        return ((Answer) Iterables.getOnlyElement(effects))
+                .results().stream()
+                        .map(result -> result.getClass().getSimpleName())
+                        .collect(Collectors.joining(" "));
+    }
+}

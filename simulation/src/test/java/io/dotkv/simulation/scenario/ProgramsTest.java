@@ -1,0 +1,255 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.trace.TraceContext;
+import io.dotkv.redis.database.Database;
+import io.dotkv.redis.database.DatabaseSettings;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.local.LocalClientApi;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.replica.store.EngineKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Scripts and pipelines of database 0, whose keys are at several replicas and shards. */
+@Tag("simulation")
+class ProgramsTest {
+
+    private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
+
+    private final Map<NodeId, Engine> engines = new TreeMap<>();
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+                @Override
+                public Engine engine(NodeId node, Engine simulated) {
+                    engines.put(node, simulated);
+                    return simulated;
+                }
+            }));
+    private final List<Client> clients = c.nodes().stream().map(Client::new).toList();
+    private final Client first = clients.getFirst();
+
+    ProgramsTest() {
+        c.pass(35 * SECOND);
+    }
+
+    @Test
+    void aScriptReadsItsWritesBeforeAnyDiskHasThemAndNobodyHearsOfThemBeforeAQuorumHas() {
+        List<Long> copiesWhenHeard = new ArrayList<>();
+        CompletableFuture<Void> computed = new CompletableFuture<>();
+        CompletionStage<Reply> script = first.script(
+                KEYS,
+                keyspace -> each(keyspace, "append", KEYS, "v")
+                        .thenCompose(_ -> each(keyspace, "get", KEYS))
+                        .thenCompose(read -> {
+                            copiesWhenHeard.add(
+                                    KEYS.stream().mapToLong(this::copiesOf).sum());
+                            keyspace.holdBack(() -> Result.done(copiesWhenHeard.add(leastCopies())), 1);
+                            return computed.thenApply(_ -> read);
+                        }));
+        c.passUntil(() -> !copiesWhenHeard.isEmpty());
+        CompletionStage<Long> seen =
+                clients.getLast().pipeline("get", List.of("a")).thenApply(_ -> leastCopies());
+        c.pass(100 * MILLI);
+
+        assertThat(copiesWhenHeard).containsExactly(0L);
+        computed.complete(null);
+        assertThat(c.await(script)).isEqualTo(Reply.text("v"));
+        assertThat(copiesWhenHeard.getLast()).isGreaterThanOrEqualTo(2);
+        assertThat(c.await(seen)).isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void theStagedWritesOfAReplicaThatDiesAreMadeAgainAtAnother() {
+        assertThat(incrementAllAnd(() -> c.node("n2").kill())).isEqualTo(Reply.of(1));
+        c.node("n2").start();
+        c.pass(40 * SECOND);
+
+        assertThat(c.await(first.pipeline("get", KEYS))).containsOnly(Reply.text("1"));
+    }
+
+    @Test
+    void aScriptWhoseReplicaHasRestartedIsNotAcknowledged() {
+        Reply reply = incrementAllAnd(() -> {
+            c.node("n2").kill();
+            c.node("n2").start();
+            c.pass(20 * SECOND);
+        });
+
+        assertThat(reply).asString().contains("UNKNOWN", "n2 has restarted");
+    }
+
+    private Reply incrementAllAnd(Runnable beforeCommit) {
+        CompletableFuture<Void> computed = new CompletableFuture<>();
+        CompletionStage<Reply> script = first.script(
+                KEYS, keyspace -> each(keyspace, "incr", KEYS).thenCompose(last -> computed.thenApply(_ -> last)));
+        c.pass(50 * MILLI);
+        beforeCommit.run();
+        computed.complete(null);
+        return c.await(script);
+    }
+
+    @Test
+    void scriptsThatNameTheirKeysInAnyOrderAllSucceed() {
+        assertThat(crossing(KEYS.size(), "incr"))
+                .allMatch(Reply.Int.class::isInstance)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void scriptsThatNameNoKeyTakeTurns() {
+        assertThat(crossing(0, "incr")).containsExactlyInAnyOrder(Reply.of(2), Reply.of(4));
+    }
+
+    @Test
+    void aScriptThatHasNotWrittenLeavesADeadlockUnnoticed() {
+        assertThat(crossing(1, "get")).containsExactlyInAnyOrder(Reply.of(1), Reply.of(2));
+    }
+
+    @Test
+    void ofTwoWritersInADeadlockOneIsEndedAtOnceAndThenTheyTakeTurns() {
+        assertThat(crossing(1, "incr"))
+                .filteredOn(Reply.Failed.class::isInstance)
+                .singleElement()
+                .asString()
+                .contains("UNKNOWN", "deadlock");
+        assertThat(crossing(1, "incr")).allMatch(Reply.Int.class::isInstance);
+    }
+
+    /** Two scripts go through the keys in opposite orders, first with this verb and then with increments. */
+    private List<Reply> crossing(int declared, String verb) {
+        List<CompletableFuture<Reply>> replies = new ArrayList<>();
+        for (List<String> keys : List.of(KEYS, KEYS.reversed())) {
+            replies.add(clients.get(replies.size())
+                    .script(
+                            keys.subList(0, declared),
+                            keyspace -> each(keyspace, verb, keys).thenCompose(_ -> each(keyspace, "incr", keys)))
+                    .toCompletableFuture());
+        }
+        c.pass(400 * MILLI);
+        assertThat(replies).allMatch(CompletableFuture::isDone);
+        return replies.stream().map(CompletableFuture::join).toList();
+    }
+
+    @Test
+    void nobodySeesALaterCommandOfAPipelineWithoutTheEarlierOnes() {
+        AtomicInteger rounds = new AtomicInteger();
+        CompletableFuture<Void> writer = Requester.repeat(
+                        () -> first.pipeline("append", KEYS, "v").thenApply(_ -> rounds.incrementAndGet() < 150))
+                .toCompletableFuture();
+        List<CompletionStage<Void>> readers = new ArrayList<>();
+        for (Client reader : clients) {
+            RandomSource random = new SeededRandom(readers.size());
+            readers.add(Requester.repeat(() -> reader.pipeline(
+                            "strlen",
+                            KEYS.reversed().stream()
+                                    .filter(key -> key.equals("a") || random.nextInt(4) == 0)
+                                    .toList())
+                    .thenApply(lengths -> {
+                        assertThat(lengths)
+                                .extracting(length -> ((Reply.Int) length).value())
+                                .isSorted();
+                        return !writer.isDone();
+                    })));
+        }
+
+        readers.forEach(c::await);
+        assertThat(c.await(first.pipeline("strlen", KEYS))).containsOnly(Reply.of(150));
+    }
+
+    private long copiesOf(String key) {
+        return engines.values().stream()
+                .filter(engine -> engine.get(new EngineKeys(c.partitionOf(key)).row(Key.of(key))) != null)
+                .count();
+    }
+
+    private long leastCopies() {
+        return KEYS.stream().mapToLong(this::copiesOf).min().orElseThrow();
+    }
+
+    /** Calls a verb on one key after the other, and gives the last reply. */
+    private static CompletionStage<Reply> each(Keyspace keyspace, String verb, List<String> keys, String... arguments) {
+        CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.NIL);
+        for (Command command : commands(verb, keys, arguments)) {
+            last = last.thenCompose(_ -> keyspace.require(command));
+        }
+        return last;
+    }
+
+    private static List<Command> commands(String verb, List<String> keys, String... arguments) {
+        return keys.stream()
+                .map(key -> new Command(
+                        Verbs.named(verb),
+                        Key.of(key),
+                        Stream.of(arguments).map(Bytes::utf8).toList()))
+                .toList();
+    }
+
+    private static final class Client {
+
+        private final Database database;
+        private final Requester caller;
+
+        Client(ScriptedNode node) {
+            Clock clock = node.machine().clock();
+            Databases databases = new Databases(
+                    new LocalClientApi(node.replication(), clock),
+                    clock,
+                    new SeededRandom(node.name().hashCode()),
+                    new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20));
+            this.database = databases.get(0);
+            this.caller = databases.newRequester(node.machine().endpoint().scheduler());
+            caller.context(
+                    new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE));
+        }
+
+        CompletionStage<Reply> script(List<String> keys, KeyProgram program) {
+            return database.run(
+                    caller,
+                    new Scope(keys.stream().map(Bytes::utf8).toList(), false, true).ofScript(Bytes.utf8("script")),
+                    program);
+        }
+
+        CompletionStage<List<Reply>> pipeline(String verb, List<String> keys, String... arguments) {
+            List<Reply> replies = new ArrayList<>();
+            return Requester.repeat(() -> database.run(
+                                    caller, commands(verb, keys.subList(replies.size(), keys.size()), arguments))
+                            .thenApply(some -> {
+                                some.forEach(each -> replies.add(each.reply()));
+                                return replies.size() < keys.size();
+                            }))
+                    .thenApply(_ -> replies);
+        }
+    }
+}

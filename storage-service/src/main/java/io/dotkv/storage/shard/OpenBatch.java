@@ -1,0 +1,95 @@
+package io.dotkv.storage.shard;
+
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.replica.Replica;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The replicas of a shard that have staged changes, until these are written as one atomic batch.
+ *
+ * <p>A change is <i>deferred</i> if nobody waits for it yet. It stays in memory until something else is written, so
+ * that all changes of a script share one sync.
+ *
+ * <p>One thread at a time.
+ */
+final class OpenBatch {
+
+    private final Engine engine;
+    private final boolean syncs;
+    private final PendingKeys pending;
+    private final Set<Replica> changed = new LinkedHashSet<>();
+    private long bytes;
+    private boolean hasDeferred;
+
+    /** Whether the last batch was written and not synced. */
+    private boolean isLogAhead;
+
+    OpenBatch(Engine engine, boolean syncs, PendingKeys pending) {
+        this.engine = engine;
+        this.syncs = syncs;
+        this.pending = pending;
+    }
+
+    void add(Replica replica) {
+        changed.add(replica);
+        bytes += replica.takeNewBytes();
+    }
+
+    void defer(Replica replica, long heldBytes) {
+        add(replica);
+        bytes += heldBytes;
+        hasDeferred = true;
+    }
+
+    boolean hasDeferred() {
+        return hasDeferred;
+    }
+
+    boolean isFull() {
+        return bytes >= Shard.BATCH_BYTES;
+    }
+
+    /**
+     * Writes all changes, and returns whether there were any.
+     *
+     * @param isPromised whether somebody is told that the changes, or earlier ones, are durable
+     */
+    boolean write(boolean isPromised) {
+        Engine.Batch batch = new Engine.Batch();
+        List<Replica> flushed = new ArrayList<>(changed.size());
+        boolean isSynced = (isPromised || hasDeferred) && syncs;
+        for (Replica replica : changed) {
+            if (replica.flush(batch)) {
+                flushed.add(replica);
+                isSynced |= replica.mustSync();
+            }
+        }
+        if (!flushed.isEmpty()) {
+            engine.write(batch, isSynced);
+            isLogAhead = !isSynced;
+            flushed.forEach(Replica::written);
+        } else if (isSynced && isLogAhead) {
+            // What was asked for was there already, and may be in an earlier batch.
+            engine.sync();
+            isLogAhead = false;
+        }
+        pending.written();
+        clear();
+        return !flushed.isEmpty();
+    }
+
+    /** Nothing of the batch will be shown. */
+    void fail() {
+        changed.forEach(Replica::failed);
+        clear();
+    }
+
+    private void clear() {
+        changed.clear();
+        bytes = 0;
+        hasDeferred = false;
+    }
+}
