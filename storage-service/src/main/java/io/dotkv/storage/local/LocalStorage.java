@@ -24,6 +24,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.assigned.ReplicaWrites;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.collection.calls.CommandCalls;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.watch.FeedReads;
 import io.dotkv.storage.hint.HintStore;
@@ -120,7 +121,7 @@ public final class LocalStorage implements Storage {
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
         this.room = new RoomCheck(engine);
-        this.commands = new CommandCalls(quarantine, room);
+        this.commands = new CommandCalls(quarantine, room::isLeft);
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);

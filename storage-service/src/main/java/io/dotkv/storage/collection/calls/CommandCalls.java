@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
@@ -13,7 +13,6 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.LatchCommands;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,18 +29,18 @@ import org.jspecify.annotations.Nullable;
  * the caller's thread, unless they could overtake a write or a waiter. All others go to the shard. Any thread; never
  * blocks.
  */
-final class CommandCalls {
+public final class CommandCalls {
 
     private final Quarantine quarantine;
-    private final RoomCheck room;
+    private final BooleanSupplier hasRoom;
     private final RecentExecutions recent = new RecentExecutions();
 
-    CommandCalls(Quarantine quarantine, RoomCheck room) {
+    public CommandCalls(Quarantine quarantine, BooleanSupplier hasRoom) {
         this.quarantine = quarantine;
-        this.room = room;
+        this.hasRoom = hasRoom;
     }
 
-    CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
+    public CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
         List<Execution> done = runAtOnce(state, request);
         if (!done.isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.done(done));
@@ -48,7 +48,7 @@ final class CommandCalls {
         return switch (state.find(request.commands().getFirst().key(), request.placement(), true)) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
-                CommandTask task = new CommandTask(found, request, quarantine, recent, room.isLeft());
+                CommandTask task = new CommandTask(found, request, quarantine, recent, hasRoom.getAsBoolean());
                 found.shard().submitWrite(task);
                 yield task.answer();
             }

@@ -1,4 +1,4 @@
-package io.dotkv.storage.collection;
+package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
@@ -6,10 +6,11 @@ import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.collection.Latches;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the commands that take, renew and release latches. They read no row, so any thread may run them. */
-public final class LatchCommands {
+final class LatchCommands {
 
     private LatchCommands() {}
 
@@ -19,7 +20,7 @@ public final class LatchCommands {
      * @param shards how many the storage has
      * @throws NotServedException if too many latches are held
      */
-    public static @Nullable Reply run(Command command, long holder, Latches latches, Clock clock, int shards) {
+    static @Nullable Reply run(Command command, long holder, Latches latches, Clock clock, int shards) {
         Key key = command.key();
         long nowNanos = clock.monotonicNanos();
         return switch (command.verb().latching().action()) {

@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
@@ -15,7 +15,6 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.CommandRunner;
-import io.dotkv.storage.collection.LatchCommands;
 import io.dotkv.storage.collection.Latches;
 import io.dotkv.storage.collection.NotServedException;
 import io.dotkv.storage.replica.Quarantine;

@@ -1,4 +1,4 @@
-package io.dotkv.storage.local;
+package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
