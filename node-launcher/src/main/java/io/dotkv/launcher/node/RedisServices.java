@@ -1,7 +1,7 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
@@ -16,6 +16,7 @@ import io.dotkv.redis.pubsub.KeyspaceEvents;
 import io.dotkv.redis.pubsub.PubSubCommands;
 import io.dotkv.redis.script.ScriptCommands;
 import io.dotkv.redis.script.ScriptLimits;
+import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.server.NodeServer;
@@ -52,13 +53,20 @@ final class RedisServices {
         this.server = server;
         NodeSettings.RequestLimits limits = settings.requests();
         ClientApi api = layers.clientApi();
+        CommandTable commands = new CommandTable();
+        KeyspaceEvents events = new KeyspaceEvents(layers.bus());
+        WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus()));
         Databases databases = new Databases(
                 api,
                 ports.clock(),
                 ports.random(),
-                new DatabaseSettings(choice.level(), limits.defaultDeadline().toNanos(), limits.maxValueBytes()));
-        databases.room(new ByteBudget(settings.memory().commandBytes()));
-        Sessions sessions = new Sessions(databases);
+                new DatabaseSettings(
+                        choice.level(),
+                        limits.defaultDeadline().toNanos(),
+                        limits.maxValueBytes(),
+                        settings.memory().commandBytes()),
+                new Databases.Listeners(events.listener(commands), lines));
+        Sessions sessions = new Sessions(databases, commands);
         this.port = new RedisPort(
                 sessions,
                 api,
@@ -70,13 +78,11 @@ final class RedisServices {
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
                 () -> Node.isServing(layers.replication()));
-        DataCommands.addTo(sessions, new KeyWakeups(layers.bus()), layers.bus().bookmarks(), layers::replicas);
-        ScriptCommands.addTo(
-                sessions.commands(), ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
-        new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(sessions.commands());
-        KeyspaceEvents events = new KeyspaceEvents(layers.bus());
-        databases.listen(events.listener(sessions.commands()));
-        ConnectionCommands.addTo(sessions.commands(), port, facts, parameters(facts, events));
+        DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
+        ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
+        new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
+
+        ConnectionCommands.addTo(commands, port, facts, parameters(facts, events));
     }
 
     /** What is true of a node in the words of Redis. */

@@ -10,6 +10,7 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.keys.DataCommands;
@@ -78,9 +79,14 @@ public final class SimulatedRedis implements AutoCloseable {
 
     private Sessions newSessions(int node, Bus bus) {
         ClientApi api = new BatchingApi(replicas.api(node), new ByteBudget(64 << 20));
+        WaitingLines lines = new WaitingLines(new KeyWakeups(bus));
         Sessions sessions = new Sessions(new Databases(
-                api, time, new SeededRandom(node), new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20)));
-        DataCommands.addTo(sessions, new KeyWakeups(bus), bus.bookmarks(), NAMES::size);
+                api,
+                time,
+                new SeededRandom(node),
+                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
+                Databases.Listeners.of(lines)));
+        DataCommands.addTo(sessions, lines, bus.bookmarks(), NAMES::size);
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
         return sessions;
     }

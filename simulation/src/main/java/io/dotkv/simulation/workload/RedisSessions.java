@@ -5,6 +5,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
@@ -70,13 +71,15 @@ final class RedisSessions {
     private Sessions sessionsOf(SimulatedNode node) {
         Port port = byNode.get(node.id());
         if (port == null || !port.process.isAlive()) {
+            WaitingLines lines = new WaitingLines(WakeUps.NONE);
             Sessions sessions = new Sessions(new Databases(
                     new LocalClientApi(node.replication(), node.clock()),
                     node.clock(),
                     ports.random().fork(),
-                    new DatabaseSettings(Consistency.QUORUM, OPERATION_NANOS, 1 << 20)));
+                    new DatabaseSettings(Consistency.QUORUM, OPERATION_NANOS, 1 << 20, Long.MAX_VALUE),
+                    Databases.Listeners.of(lines)));
             DataCommands.addTo(
-                    sessions, WakeUps.NONE, PeerBookmarks.NONE, ports.world().profile()::replicas);
+                    sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);
             port = new Port(node.endpoint(), sessions);
             byNode.put(node.id(), port);
         }

@@ -227,7 +227,8 @@ class ProgramsTest {
                     new LocalClientApi(node.replication(), clock),
                     clock,
                     new SeededRandom(node.name().hashCode()),
-                    new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20));
+                    new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
+                    Databases.Listeners.NONE);
             this.database = databases.get(0);
             this.caller = databases.newRequester(node.machine().endpoint().scheduler());
             caller.context(

@@ -33,9 +33,7 @@ public final class PopCommands {
         this.lines = lines;
     }
 
-    public static void addTo(Sessions sessions, WakeUps wakeUps) {
-        WaitingLines lines = new WaitingLines(wakeUps);
-        sessions.databases().onArrival(lines);
+    public static void addTo(Sessions sessions, WaitingLines lines) {
         PopCommands pops = new PopCommands(sessions.commands(), lines);
         pops.addBoth("lmove", 5, TWO, MovePop::of);
         pops.addBoth("rpoplpush", 3, TWO, words -> MovePop.of(words, End.RIGHT, End.LEFT));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread.
  */
-final class WaitingLines implements Databases.Arrivals {
+public final class WaitingLines implements Databases.Arrivals {
 
     private static final long DEFERRAL_MILLIS = 100;
 
@@ -33,7 +33,7 @@ final class WaitingLines implements Databases.Arrivals {
 
     private record Awaited(int database, Key key) {}
 
-    WaitingLines(WakeUps wakeUps) {
+    public WaitingLines(WakeUps wakeUps) {
         this.wakeUps = wakeUps;
     }
 

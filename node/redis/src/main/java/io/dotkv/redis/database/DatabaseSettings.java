@@ -8,5 +8,6 @@ import io.dotkv.replication.api.Consistency;
  * @param level of database 0
  * @param timeoutNanos of each operation on the client API
  * @param maxValueBytes of a string, a field's value or a list element
+ * @param roomBytes the memory for requests, running transactions and intermediate results
  */
-public record DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes) {}
+public record DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes) {}

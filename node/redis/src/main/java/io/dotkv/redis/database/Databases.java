@@ -8,13 +8,12 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.ClientApi;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The databases of a node, and who hears of their changes. It is set up before the first call. Then any thread. */
+/** The databases of a node, and who hears of their changes. Any thread. */
 public final class Databases {
 
     private final ClientApi api;
@@ -22,9 +21,19 @@ public final class Databases {
     private final RandomSource random;
     private final DatabaseSettings settings;
     private final List<Database> all;
-    private final List<ChangeListener> listeners = new ArrayList<>();
-    private ByteBudget room = new ByteBudget(Long.MAX_VALUE);
-    private Arrivals arrivals = (_, _) -> null;
+    private final ByteBudget room;
+    private final Listeners listeners;
+
+    /** Who hears of changes. */
+    public record Listeners(ChangeListener changes, Arrivals arrivals) {
+
+        public static final Listeners NONE = of((_, _) -> null);
+
+        /** Without keyspace notifications. */
+        public static Listeners of(Arrivals arrivals) {
+            return new Listeners((_, _, _, _) -> {}, arrivals);
+        }
+    }
 
     /** Hears that a list or sorted set has got elements. Any thread. */
     @FunctionalInterface
@@ -35,7 +44,9 @@ public final class Databases {
         CompletionStage<?> arrived(int database, Bytes key);
     }
 
-    public Databases(ClientApi api, Clock clock, RandomSource random, DatabaseSettings settings) {
+    public Databases(ClientApi api, Clock clock, RandomSource random, DatabaseSettings settings, Listeners listeners) {
+        this.room = new ByteBudget(settings.roomBytes());
+        this.listeners = listeners;
         this.api = api;
         this.clock = clock;
         this.random = random;
@@ -69,19 +80,6 @@ public final class Databases {
         return room;
     }
 
-    /** Takes that memory from a budget that others share. */
-    public void room(ByteBudget shared) {
-        room = shared;
-    }
-
-    public void listen(ChangeListener listener) {
-        listeners.add(listener);
-    }
-
-    public void onArrival(Arrivals listener) {
-        arrivals = listener;
-    }
-
     public synchronized Requester newRequester(Scheduler scheduler) {
         return new Requester(api, scheduler, random.fork());
     }
@@ -94,7 +92,7 @@ public final class Databases {
         }
         CompletionStage<?> all = null;
         for (Requester.Place place : fed) {
-            CompletionStage<?> served = arrivals.arrived(place.database(), place.key());
+            CompletionStage<?> served = listeners.arrivals.arrived(place.database(), place.key());
             if (served != null) {
                 all = all == null ? served : all.runAfterBoth(served, () -> {});
             }
@@ -112,8 +110,6 @@ public final class Databases {
         if (command.wakesWaiters()) {
             caller.fed(new Requester.Place(database, command.key().bytes()));
         }
-        for (ChangeListener listener : listeners) {
-            listener.changed(database, command, executed, origin == null ? verb : origin);
-        }
+        listeners.changes.changed(database, command, executed, origin == null ? verb : origin);
     }
 }

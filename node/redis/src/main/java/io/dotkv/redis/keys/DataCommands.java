@@ -7,7 +7,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.PopCommands;
-import io.dotkv.redis.blocking.WakeUps;
+import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -23,14 +23,14 @@ public final class DataCommands {
     private DataCommands() {}
 
     /** @param replicas how many replicas a key has */
-    public static void addTo(Sessions sessions, WakeUps wakeUps, PeerBookmarks bookmarks, IntSupplier replicas) {
+    public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         CommandTable table = sessions.commands();
         table.add(
                 CommandSpec.local("select", 2, Handler.immediate(DataCommands::select), Flag.NO_MULTI, Flag.NO_SCRIPT));
         table.add(CommandSpec.local(
                 "wait", 3, Handler.immediate((session, request) -> copies(session, request, replicas.getAsInt()))));
         TransactionCommands.addTo(table);
-        PopCommands.addTo(sessions, wakeUps);
+        PopCommands.addTo(sessions, lines);
         EachKeyCommands.addTo(table);
         CopyCommands.addTo(table);
         AlgebraRequest.addTo(table);

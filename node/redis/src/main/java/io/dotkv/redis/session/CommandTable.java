@@ -19,7 +19,7 @@ public final class CommandTable {
     /* Open addressing by the bytes of the name in any case, so that a request needs no string. */
     private final @Nullable CommandSpec[] slots = new CommandSpec[SLOTS];
 
-    CommandTable() {
+    public CommandTable() {
         Verbs.all().stream().filter(verb -> !verb.isInternal()).forEach(verb -> add(CommandSpec.of(verb)));
     }
 

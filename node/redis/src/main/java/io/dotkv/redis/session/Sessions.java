@@ -10,9 +10,14 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions {
 
     private final Databases databases;
-    private final CommandTable commands = new CommandTable();
+    private final CommandTable commands;
 
     public Sessions(Databases databases) {
+        this(databases, new CommandTable());
+    }
+
+    public Sessions(Databases databases, CommandTable commands) {
+        this.commands = commands;
         this.databases = databases;
     }
 

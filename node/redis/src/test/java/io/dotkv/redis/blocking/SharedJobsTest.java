@@ -143,9 +143,14 @@ final class SharedJobsTest {
             wires.put(
                     name,
                     InProcessChannelBuilder.forName(address).directExecutor().build());
+            WaitingLines lines = new WaitingLines(new KeyWakeups(bus));
             sessions = new Sessions(new Databases(
-                    this, time, new SeededRandom(1), new DatabaseSettings(Consistency.ONE, 1_000 * MILLI, 1 << 20)));
-            PopCommands.addTo(sessions, new KeyWakeups(bus));
+                    this,
+                    time,
+                    new SeededRandom(1),
+                    new DatabaseSettings(Consistency.ONE, 1_000 * MILLI, 1 << 20, Long.MAX_VALUE),
+                    Databases.Listeners.of(lines)));
+            PopCommands.addTo(sessions, lines);
         }
 
         Member member() {

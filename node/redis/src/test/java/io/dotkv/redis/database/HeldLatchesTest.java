@@ -12,6 +12,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.session.CommandSpec;
@@ -55,7 +56,11 @@ class HeldLatchesTest {
     private final List<String> verbs = new ArrayList<>();
     private final CompletableFuture<Void> computed = new CompletableFuture<>();
     private final Databases databases = new Databases(
-            new RecordingApi(), time, new SeededRandom(1), new DatabaseSettings(Consistency.ONE, 1, 1 << 20));
+            new RecordingApi(),
+            time,
+            new SeededRandom(1),
+            new DatabaseSettings(Consistency.ONE, 1, 1 << 20, Long.MAX_VALUE),
+            Databases.Listeners.NONE);
 
     private final class RecordingApi implements ClientApi {
 
@@ -145,7 +150,7 @@ class HeldLatchesTest {
     @ValueSource(strings = {"keys *", "dbsize", "flushdb", "flushall"})
     void aWriterThatListsKeysLosesItsOwnAfterThirtySeconds(String line) {
         Sessions sessions = new Sessions(databases);
-        DataCommands.addTo(sessions, WakeUps.NONE, PeerBookmarks.NONE, () -> 1);
+        DataCommands.addTo(sessions, new WaitingLines(WakeUps.NONE), PeerBookmarks.NONE, () -> 1);
         Session session = sessions.open(
                 new Nobody(), time, new RequestContext(new User("user", true), () -> "", "", "", TraceContext.NONE));
         Request request =

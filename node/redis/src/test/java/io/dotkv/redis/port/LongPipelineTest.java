@@ -87,7 +87,11 @@ class LongPipelineTest {
     private void connect(Path spool, long freeBytes) throws IOException {
         ClientApi api = new SilentApi();
         Sessions sessions = new Sessions(new Databases(
-                api, new SystemClock(), new SeededRandom(1), new DatabaseSettings(Consistency.ONE, 1, MIB)));
+                api,
+                new SystemClock(),
+                new SeededRandom(1),
+                new DatabaseSettings(Consistency.ONE, 1, MIB, Long.MAX_VALUE),
+                Databases.Listeners.NONE));
         sessions.commands().add(CommandSpec.local("echo", 2, (_, request) -> {
             ran++;
             return CompletableFuture.completedFuture(Reply.of(request.words().get(1)));

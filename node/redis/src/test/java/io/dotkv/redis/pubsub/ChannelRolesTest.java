@@ -51,7 +51,11 @@ final class ChannelRolesTest {
             "AKE");
     private final KeyspaceEvents events = new KeyspaceEvents(bus);
     private final Sessions sessions = new Sessions(new Databases(
-            new CheckingApi(), time, new SeededRandom(1), new DatabaseSettings(Consistency.ONE, 1, 1 << 20)));
+            new CheckingApi(),
+            time,
+            new SeededRandom(1),
+            new DatabaseSettings(Consistency.ONE, 1, 1 << 20, Long.MAX_VALUE),
+            Databases.Listeners.NONE));
     private final Client reader = new Client(Access.Role.READ, "app/");
     private final Client writer = new Client(Access.Role.WRITE, "");
 
