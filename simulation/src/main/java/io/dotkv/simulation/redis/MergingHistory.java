@@ -12,6 +12,9 @@ import java.util.Optional;
  */
 public final class MergingHistory implements CommandHistory {
 
+    /** The string that it increments. */
+    public static final String INCREMENTED = Increments.STRING;
+
     /** All keys that it writes. */
     public static final List<String> KEYS =
             List.of(Increments.STRING, "set", Increments.HASH, Increments.SORTED_SET, "list", ReplacedKey.KEY);

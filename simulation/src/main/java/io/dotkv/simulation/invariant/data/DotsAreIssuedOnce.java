@@ -11,6 +11,7 @@ import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.history.IssuedDot;
 import io.dotkv.simulation.history.TraceText;
 import io.dotkv.simulation.invariant.Invariant;
+import io.dotkv.simulation.redis.MergingHistory;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +47,10 @@ public final class DotsAreIssuedOnce implements Invariant {
 
     @Override
     public void read(ClientRead read, Verdict verdict) {
-        check(read.key(), read.values(), verdict);
+        // Readers get the sum of all increments under the newest dot. The stored leaves are checked at rest.
+        if (!read.key().equals(Key.of(MergingHistory.INCREMENTED))) {
+            check(read.key(), read.values(), verdict);
+        }
     }
 
     @Override
