@@ -3,6 +3,7 @@ package io.dotkv.simulation.workload;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.Pipeline;
@@ -82,6 +83,7 @@ final class CommandRounds {
 
     /** Waits until no member has a row of the collections that commands have written. */
     CompletableFuture<?> awaitSweeps() {
+        setClocksAlike();
         long endNanos = ports.nowNanos() + SWEEP_SECONDS * 1_000 * ClientPorts.MILLI;
         return repeat(4_000, next -> {
             List<String> left = new ArrayList<>();
@@ -96,6 +98,17 @@ final class CommandRounds {
                 next.accept(!left.isEmpty());
             });
         });
+    }
+
+    /** An expired collection is freed only when its time has passed for a majority, and clocks may be an hour apart. */
+    private void setClocksAlike() {
+        List<SimulatedClock> clocks =
+                ports.nodes().stream().map(SimulatedNode::clock).toList();
+        long latestMillis = clocks.stream()
+                .mapToLong(SimulatedClock::highestWallMillis)
+                .max()
+                .orElseThrow();
+        clocks.forEach(clock -> clock.jump(latestMillis - clock.wallMillis()));
     }
 
     private CompletableFuture<?> findRows(SimulatedNode node, List<String> left) {

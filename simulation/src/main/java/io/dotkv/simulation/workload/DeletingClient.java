@@ -2,8 +2,6 @@ package io.dotkv.simulation.workload;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.simulation.history.FinalState;
-import io.dotkv.simulation.machine.SimulatedClock;
-import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.DeletedCollection;
 import io.dotkv.simulation.redis.Pipeline;
 import java.util.List;
@@ -52,18 +50,6 @@ public final class DeletingClient implements CheckedClients {
         return work.thenCompose(_ -> rounds.check(
                         history, "SizesFollowElements", "A collection has as many elements as its size says."))
                 .thenCompose(_ -> rounds.insist(new Pipeline(0, List.of("DEL " + DeletedCollection.KEY), _ -> {})))
-                .thenRun(this::setClocksAlike)
                 .thenCompose(_ -> rounds.awaitSweeps());
-    }
-
-    /** An expired collection is freed only when its time has passed for a majority, and clocks may be an hour apart. */
-    private void setClocksAlike() {
-        List<SimulatedClock> clocks =
-                ports.nodes().stream().map(SimulatedNode::clock).toList();
-        long latestMillis = clocks.stream()
-                .mapToLong(SimulatedClock::highestWallMillis)
-                .max()
-                .orElseThrow();
-        clocks.forEach(clock -> clock.jump(latestMillis - clock.wallMillis()));
     }
 }
