@@ -34,7 +34,7 @@ public final class MergingHistory implements CommandHistory {
         String line = Iterables.getOnlyElement(plain.lines());
         // The added requests reply with a status, which is no word of the answer.
         List<String> lines = switch (random.nextInt(6)) {
-            case 0 -> List.of("MULTI", line, "PING", "EXEC"); // Its change is staged, as that of a script.
+            case 0 -> List.of("MULTI", line, "UNWATCH", "EXEC"); // Its change is staged, as that of a script.
             case 1 -> List.of("TYPE set", "TYPE list", "TYPE other", line); // It is split among the replicas.
             default -> plain.lines();
         };

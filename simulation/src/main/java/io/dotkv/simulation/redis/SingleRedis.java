@@ -27,7 +27,7 @@ final class SingleRedis implements SequentialModel<List<String>, SingleRedis.Cal
         READ_QUEUE("queue", "LRANGE K 0 -1"),
         INCREMENT_BOTH("pair", "MULTI", "INCR K1", "INCR K2", "EXEC"),
         /** A transaction of several steps stages its changes, as a script does. */
-        INCREMENT_IN_STEPS("pair", "MULTI", "INCR K2", "PING", "INCR K1", "EXEC"),
+        INCREMENT_IN_STEPS("pair", "MULTI", "INCR K2", "UNWATCH", "INCR K1", "EXEC"),
         READ_BOTH("pair", "MGET K2 K1");
 
         private final String object;

@@ -53,7 +53,8 @@ final class RedisSessions {
         ports.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline.requests()), replies -> {
             PipelineAnswer answer = replies.map(PipelineAnswer::of).orElse(PipelineAnswer.NONE);
             ports.world().trace().event("redis", what + " answers " + answer);
-            if (answer.words().stream().anyMatch(word -> word.endsWith("(INTERNAL)"))) {
+            if (answer.words().stream()
+                    .anyMatch(word -> word.endsWith("(INTERNAL)") || word.startsWith("ERR unknown command"))) {
                 ports.world().defect(what + " failed by a defect");
             }
             taker.accept(answer);
