@@ -96,4 +96,21 @@ class TimersTest {
             assertThat(heard[0]).isEqualTo(expected[0]);
         });
     }
+
+    @Test
+    void theAlarmsOfMoreThreadsThanWheelsRingInTimeAndThenAllWheelsStandStill() throws InterruptedException {
+        List<Named> alarms = new ArrayList<>();
+        for (int number = 0; number < 70; number++) {
+            Thread.ofPlatform()
+                    .start(() -> alarms.add(new Named("alarm " + alarms.size())))
+                    .join();
+            timers.set(alarms.getLast(), number * 10L * MILLIS);
+        }
+        timers.stop(alarms.remove(7));
+
+        time.runFor(710 * MILLIS);
+
+        assertThat(rang).isEqualTo(alarms.stream().map(alarm -> alarm.name).toList());
+        assertThat(time.step()).isFalse();
+    }
 }
