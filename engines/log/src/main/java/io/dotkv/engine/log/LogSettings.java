@@ -19,7 +19,8 @@ public record LogSettings(long segmentBytes, int maxOpenFiles, int stepBytes, in
 
     /** The defaults. */
     public static LogSettings of(int maxOpenFiles) {
-        return new LogSettings(16L << 20, maxOpenFiles, 512 << 10, 1 << 16, 256L << 20);
+        // Segments grow with the log, so more files would gain nothing.
+        return new LogSettings(16L << 20, Math.min(maxOpenFiles, 512), 512 << 10, 1 << 16, 256L << 20);
     }
 
     /** The size at which a segment of a log of this size is sealed. */

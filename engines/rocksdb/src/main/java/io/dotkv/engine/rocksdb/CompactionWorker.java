@@ -10,9 +10,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -37,6 +39,9 @@ final class CompactionWorker {
 
     /** A compaction of everything is followed by so many times its duration without one. */
     private static final int PAUSE_FACTOR = 9;
+
+    /** A step of a compaction of deleted data is so many times smaller than that of an ordinary one. */
+    private static final int SMALL_STEPS = 8;
 
     /** RocksDB knows the entries of only some files of an earlier process. */
     private static final int ASSUMED_ENTRY_BYTES = 64;
@@ -155,7 +160,7 @@ final class CompactionWorker {
         }
         long startNanos = System.nanoTime();
         freedBytes.addAndGet(-deleted.freedBytes());
-        db.compactRange(db.getDefaultColumnFamily(), null, null, ofAll);
+        compactInSmallSteps(null, null, ofAll);
         skipped.set(0);
         long endNanos = System.nanoTime();
         pausedUntilNanos = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
@@ -179,9 +184,29 @@ final class CompactionWorker {
             long size = db.getApproximateSizes(List.of(new Range(first, last)), SizeApproximationFlag.INCLUDE_FILES)[0];
             // A few bytes of a table file may be all that keeps large values alive.
             if (size >= WORTHWHILE_BYTES || BlobFiles.bytesOf(db) > 0) {
-                db.compactRange(db.getDefaultColumnFamily(), range.from.array(), range.to.array(), ofRange);
+                compactInSmallSteps(range.from.array(), range.to.array(), ofRange);
             }
         }
+    }
+
+    /**
+     * A step holds a compaction thread and its files, and level 0 may have to wait for either. RocksDB begins its own
+     * compactions between two steps. A step has at least one file, with all that it overlaps in the next level.
+     */
+    private void compactInSmallSteps(byte @Nullable [] from, byte @Nullable [] to, CompactRangeOptions options)
+            throws RocksDBException {
+        try {
+            limitSteps(stepBytes / SMALL_STEPS);
+            db.compactRange(db.getDefaultColumnFamily(), from, to, options);
+        } finally {
+            limitSteps(stepBytes);
+        }
+    }
+
+    private void limitSteps(long bytes) throws RocksDBException {
+        db.setOptions(MutableColumnFamilyOptions.builder()
+                .setMaxCompactionBytes(bytes)
+                .build());
     }
 
     /** Breaks off what runs, and begins nothing more. */

@@ -38,7 +38,6 @@ public final class RocksEngine implements Engine {
 
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
     private static final long CLOSE_MILLIS = 10_000;
-    private static final String NEXT_TABLE = "next-table.tmp";
 
     private final RocksResources resources;
     private final RocksDB db;
@@ -186,8 +185,7 @@ public final class RocksEngine implements Engine {
 
     /** False when it has met damage: an ingestion reads other files to find its level, and a plain write reads none. */
     private synchronized boolean writeSorted(Batch batch) throws RocksDBException {
-        try (SortedWrite write = new SortedWrite(this, resources.options(), directory.resolve(NEXT_TABLE))) {
-            batch.applyTo(write);
+        try (SortedWrite write = new SortedWrite(this, resources.options(), directory, batch)) {
             write.commit(db, synced, blobs);
             return true;
         } catch (RocksDBException e) {
@@ -335,12 +333,14 @@ public final class RocksEngine implements Engine {
 
     /**
      * A compaction that meets an unreadable block ends all writes. Without compactions the database takes writes until
-     * it is opened again and rebuilt; RocksDB does not stall writes for the number of files then.
+     * it is opened again and rebuilt; RocksDB does not stall writes for the number of files then. All data passes the
+     * memtables from now on, and each memtable becomes a file that stays, so they grow.
      */
     private void stopCompactions() {
         try {
             db.setOptions(MutableColumnFamilyOptions.builder()
                     .setDisableAutoCompactions(true)
+                    .setWriteBufferSize(resources.damagedMemtableBytes())
                     .build());
         } catch (RocksDBException e) {
             LOG.warn("Compactions in {} cannot be stopped; one that reads corrupt data ends all writes.", directory, e);

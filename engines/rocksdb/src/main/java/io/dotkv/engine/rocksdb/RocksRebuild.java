@@ -86,9 +86,10 @@ final class RocksRebuild {
         DamageMark.sync(directory.toAbsolutePath().resolveSibling(""), StandardOpenOption.READ);
     }
 
-    /** Fills the new folder. */
+    /** Fills the new folder. The journals are not open yet, so its two memtables take the memory of theirs. */
     void copyFrom(RocksDB from) throws RocksDBException {
-        try (RocksDB to = RocksDB.open(options, rebuilt.toString());
+        try (Options loading = new Options(options).setWriteBufferSize(options.targetFileSizeBase() / 2);
+                RocksDB to = RocksDB.open(loading, rebuilt.toString());
                 FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
             for (int number = 0; number < PartitionId.MAX_PARTITIONS; number++) {
                 copyPartition(from, to, number);

@@ -30,6 +30,14 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
     /** Data that is read once, as by a scan, does not displace filters and indexes from this share of the cache. */
     private static final double HIGH_PRIORITY_SHARE = 0.5;
 
+    /** An open file pins the top of its index and filter in the cache. */
+    private static final int CACHE_BYTES_PER_OPEN_FILE = 64 << 10;
+
+    /** So many files may be open with a cache of any size. */
+    private static final int FEW_OPEN_FILES = 512;
+
+    private static final int MAX_BACKGROUND_JOBS = 16;
+
     static RocksResources of(EngineSettings settings) {
         long cacheBytes = settings.blockCacheBytes();
         int shardBits = LongMath.log2(Math.max(1, cacheBytes / MIN_SHARD_BYTES), RoundingMode.FLOOR);
@@ -46,6 +54,9 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(6);
+        // The files of one checkpoint do not overlap, so a read looks into only one of them.
+        int parts = EngineSettings.checkpointParts(settings.shards());
+        long affordableFiles = Math.max(FEW_OPEN_FILES, cacheBytes / CACHE_BYTES_PER_OPEN_FILE);
         Options options = new Options()
                 .setCreateIfMissing(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
@@ -55,7 +66,8 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
                 .setMaxWriteBufferNumber(2)
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE)
                 .setMemtableWholeKeyFiltering(true)
-                .setMaxBackgroundJobs(2)
+                .setMaxBackgroundJobs(Math.min(2 + settings.shards() / 2, MAX_BACKGROUND_JOBS))
+                .setMaxSubcompactions(parts)
                 .setCompressionType(typeOf(settings.compression()))
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(BlobFiles.LEAST_BYTES)
@@ -68,10 +80,10 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
                 .setMaxTotalWalSize(2 * settings.memtableBytes())
                 .setKeepLogFileNum(2)
                 .setMaxLogFileSize(4 << 20)
-                .setMaxOpenFiles(settings.maxOpenFiles())
-                .setLevel0FileNumCompactionTrigger(8)
-                .setLevel0SlowdownWritesTrigger(24)
-                .setLevel0StopWritesTrigger(36)
+                .setMaxOpenFiles((int) Math.min(settings.maxOpenFiles(), affordableFiles))
+                .setLevel0FileNumCompactionTrigger(8 * parts)
+                .setLevel0SlowdownWritesTrigger(24 * parts)
+                .setLevel0StopWritesTrigger(36 * parts)
                 .setTableFormatConfig(table);
         return new RocksResources(options, filter, cache);
     }
@@ -79,6 +91,11 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
     /** RocksDB limits one compaction to 25 files of the target size. */
     long compactionStepBytes() {
         return 25 * options.targetFileSizeBase();
+    }
+
+    /** Half of a full checkpoint. The memory comes from the reserve of the node. */
+    long damagedMemtableBytes() {
+        return Math.max(options.writeBufferSize(), options.targetFileSizeBase() / 4);
     }
 
     private static CompressionType typeOf(EngineSettings.Compression compression) {

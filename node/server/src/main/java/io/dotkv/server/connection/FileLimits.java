@@ -12,7 +12,8 @@ public record FileLimits(long total) {
     /** Below this a node does not start. */
     public static final int LEAST = 192;
 
-    private static final int MOST_ENGINE_FILES = 512;
+    private static final int USUAL_ENGINE_FILES = 512;
+    private static final int MOST_ENGINE_FILES = 65_536;
     private static final int MOST_CONNECTIONS = 20_000;
     private static final int OWN_FILES = 128;
 
@@ -24,16 +25,23 @@ public record FileLimits(long total) {
                         : Long.MAX_VALUE);
     }
 
-    /** Files that the storage engine keeps open, at most: a quarter of all, up to 512. */
+    /**
+     * Files that the storage engine keeps open, at most: a quarter of all up to 512, or what the most connections and
+     * the reserve leave, up to 65,536.
+     */
     public int engineFiles() {
-        return (int) Math.min(MOST_ENGINE_FILES, total / 4);
+        return Math.clamp(
+                total - reserve() - MOST_CONNECTIONS, (int) Math.min(USUAL_ENGINE_FILES, total / 4), MOST_ENGINE_FILES);
     }
 
     /**
      * Connections that are taken, at most: all but the engine's files and a reserve of an eighth, or 128; up to 20,000.
      */
     public int connections() {
-        long reserve = Math.max(OWN_FILES, total / 8);
-        return Math.clamp(total - engineFiles() - reserve, 1, MOST_CONNECTIONS);
+        return Math.clamp(total - engineFiles() - reserve(), 1, MOST_CONNECTIONS);
+    }
+
+    private long reserve() {
+        return Math.max(OWN_FILES, total / 8);
     }
 }

@@ -8,7 +8,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FileLimitsTest {
     @ParameterizedTest
-    @CsvSource({"192, 48, 16", "256, 64, 64", "1024, 256, 640", "4096, 512, 3072", "1048576, 512, 20000"})
+    @CsvSource({
+        "192, 48, 16",
+        "256, 64, 64",
+        "1024, 256, 640",
+        "4096, 512, 3072",
+        "65536, 37344, 20000",
+        "1048576, 65536, 20000"
+    })
     void theFilesOfAProcessAreDivided(long total, int engineFiles, int connections) {
         assertThat(new FileLimits(total).engineFiles()).isEqualTo(engineFiles);
         assertThat(new FileLimits(total).connections()).isEqualTo(connections);

@@ -131,7 +131,7 @@ public interface Engine extends View, AutoCloseable {
 
         /**
          * Whether it has a use for puts and deletes of keys with this {@linkplain RebuildKeys#prefixOf prefix}. A
-         * sorted batch may leave the others out.
+         * sorted batch may leave the others out, and asks only after it has given its deleted ranges.
          */
         default boolean wants(int prefix) {
             return true;
@@ -155,6 +155,7 @@ public interface Engine extends View, AutoCloseable {
         private int size;
         private long sizeBytes;
         private long freedBytes;
+        private List<Integer> splits = List.of();
 
         public Batch() {
             this(null);
@@ -219,6 +220,19 @@ public interface Engine extends View, AutoCloseable {
 
         public long freedBytes() {
             return freedBytes;
+        }
+
+        /**
+         * Lets an engine carry a sorted batch out in parts, each on a thread of its own. A part {@linkplain
+         * Changes#wants wants} the prefixes from one of these, inclusive, to the next. They ascend.
+         */
+        public void splitAt(List<Integer> prefixes) {
+            splits = List.copyOf(prefixes);
+        }
+
+        /** The prefixes at which the second and the later parts begin; none if the batch is one part. */
+        public List<Integer> splits() {
+            return splits;
         }
 
         public boolean isEmpty() {

@@ -22,6 +22,7 @@ public record EngineSettings(
         Compression compression,
         int shards) {
     private static final int MAX_OPEN_FILES = 512;
+    private static final int MAX_CHECKPOINT_PARTS = 4;
 
     /** How blocks are compressed. */
     public enum Compression {
@@ -45,6 +46,11 @@ public record EngineSettings(
 
     public EngineSettings withShards(int count) {
         return new EngineSettings(directory, blockCacheBytes, memtableBytes, maxOpenFiles, compression, count);
+    }
+
+    /** In how many parts, which are written in parallel, a checkpoint of so many shards comes at most. */
+    public static int checkpointParts(int shards) {
+        return Math.clamp(shards / 2, 1, MAX_CHECKPOINT_PARTS);
     }
 
     /** The defaults. */

@@ -117,6 +117,7 @@ public final class RowCache extends ForwardingEngine {
             batch.applyTo(new Noted(noting, after));
         }
         noting.frees(batch.freedBytes());
+        noting.splitAt(batch.splits());
         return noting;
     }
 
@@ -152,6 +153,11 @@ public final class RowCache extends ForwardingEngine {
                 change(ring::clear);
             }
             next.deleteRange(from, to);
+        }
+
+        @Override
+        public boolean wants(int prefix) {
+            return next.wants(prefix);
         }
     }
 

@@ -87,6 +87,7 @@ final class EventBatch implements Engine.Changes {
             source.accept(rest);
         }
         rest.frees(batch.freedBytes());
+        rest.splitAt(batch.splits());
         return rest;
     }
 
@@ -119,7 +120,7 @@ final class EventBatch implements Engine.Changes {
 
         @Override
         public boolean wants(int prefix) {
-            return EventKind.ofPrefix(prefix) == null;
+            return EventKind.ofPrefix(prefix) == null && to.wants(prefix);
         }
 
         private boolean passes(byte[] key) {

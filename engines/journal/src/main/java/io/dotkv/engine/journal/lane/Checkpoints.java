@@ -1,11 +1,14 @@
 package io.dotkv.engine.journal.lane;
 
 import io.dotkv.engine.journal.table.Memtable;
+import io.dotkv.engine.journal.table.MergedTables;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.provider.EngineSettings;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,6 +28,9 @@ import org.slf4j.LoggerFactory;
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
+    /** A smaller part is not worth a thread and a file. */
+    private static final long MIN_PART_BYTES = 1 << 20;
+
     private final Engine behind;
     private final Scheduler background;
     private final Clock clock;
@@ -33,11 +39,23 @@ final class Checkpoints {
     private final AtomicInteger waitingWriters = new AtomicInteger();
     private final AtomicLong waitedNanos = new AtomicLong();
     private final AtomicLong count = new AtomicLong();
+    private volatile List<Lane> group = List.of();
 
     Checkpoints(Engine behind, JournalPorts ports) {
         this.behind = behind;
         this.background = ports.background();
         this.clock = ports.clock();
+    }
+
+    /** From now on these lanes share their checkpoints. A lane whose journal is still replayed has its own. */
+    void share(List<Lane> lanes) {
+        group = lanes;
+    }
+
+    /** The lanes that take part in the checkpoints of this one, in the order of their numbers. */
+    List<Lane> groupOf(Lane lane) {
+        List<Lane> all = group;
+        return all.isEmpty() ? List.of(lane) : all;
     }
 
     /** Runs work that writes the engine behind, while no other does. */
@@ -53,15 +71,17 @@ final class Checkpoints {
         }
     }
 
-    /** Writes a table and the records that follow its keys, durably. In turn. */
-    void write(Memtable table, Consumer<Engine.Changes> records) {
+    /** Writes tables of different lanes and the records that follow their keys, durably and as one batch. In turn. */
+    void write(List<Memtable> tables, Consumer<Engine.Changes> records) {
+        MergedTables merged = new MergedTables(tables);
         Engine.Batch batch = Engine.Batch.sorted(changes -> {
-            table.applyTo(changes);
+            merged.applyTo(changes);
             records.accept(changes);
         });
-        batch.frees(table.freedBytes());
+        tables.forEach(table -> batch.frees(table.freedBytes()));
+        batch.splitAt(merged.splits(EngineSettings.checkpointParts(group.size()), MIN_PART_BYTES));
         behind.write(batch, true);
-        count.incrementAndGet();
+        count.addAndGet(tables.size());
     }
 
     void reclaim(byte[] from, byte[] to) {

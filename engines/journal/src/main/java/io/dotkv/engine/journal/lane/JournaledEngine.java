@@ -72,6 +72,7 @@ public final class JournaledEngine extends ForwardingEngine {
         Checkpoints checkpoints = new Checkpoints(behind, ports);
         try {
             List<Lane> lanes = new LaneRecovery(behind, ports, budget, checkpoints).open(count);
+            checkpoints.share(lanes);
             return new JournaledEngine(behind, budget, checkpoints, lanes);
         } catch (IOException e) {
             budget.close();
@@ -198,7 +199,7 @@ public final class JournaledEngine extends ForwardingEngine {
             Memtable sorter = budget.newTable(0);
             try {
                 sorter.add(encoded);
-                checkpoints.write(sorter, _ -> {});
+                checkpoints.write(List.of(sorter), _ -> {});
             } finally {
                 sorter.unpin();
             }

@@ -8,13 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The journal and the memtables of the partitions of one shard.
  *
  * <p>A table is sealed when it is full, when its part of the journal is twice as long as that, or when it has deleted
- * much and then rests. Writers hold {@link #lock}, which the shard nearly always finds free. Readers take none.
+ * much and then rests. Its checkpoint takes the other lanes along that are at least half full, so the engine behind
+ * gets batches of the same size from any number of lanes. Writers hold {@link #lock}, which the shard nearly always
+ * finds free. Readers take none.
  */
 final class Lane {
     /** Small synced batches take a block of the journal each. */
@@ -45,7 +48,7 @@ final class Lane {
     private boolean isWatched;
     private List<Runnable> reclaims = new ArrayList<>();
 
-    private record Sealed(Memtable table, LanePosition end, boolean isStored, List<Runnable> reclaims) {}
+    private record Sealed(Lane lane, Memtable table, LanePosition end, boolean isStored, List<Runnable> reclaims) {}
 
     /** Without a journal, and with no position in the engine behind, until it is told of them. */
     Lane(int number, int lanes, MemtableBudget budget, Checkpoints checkpoints) {
@@ -139,8 +142,13 @@ final class Lane {
     }
 
     private boolean isFull() {
-        return tables().open().sizeBytes() >= budget.tableBytes()
-                || position - sealedPosition >= JOURNAL_BYTES_PER_TABLE_BYTE * budget.usualTableBytes();
+        return isFilledTo(1);
+    }
+
+    private boolean isFilledTo(double share) {
+        return tables().open().sizeBytes() >= (long) (share * budget.tableBytes())
+                || position - sealedPosition
+                        >= (long) (share * JOURNAL_BYTES_PER_TABLE_BYTE * budget.usualTableBytes());
     }
 
     /** The engine behind can give back space only when it knows of the deletions, also if no more writes come. */
@@ -181,14 +189,32 @@ final class Lane {
 
     private void sealForLater() {
         seal();
-        checkpoints.later(this::checkpoint, 0);
+        checkpoints.later(this::checkpointWithOthers, 0);
+    }
+
+    /** Without a lock, since it takes those of other lanes. */
+    private void checkpointWithOthers() {
+        if (sealed != null) {
+            checkpoints.groupOf(this).stream()
+                    .filter(lane -> !lane.equals(this) && lane.sealed == null)
+                    .forEach(Lane::sealIfHalfFull);
+            checkpoint();
+        }
+    }
+
+    private void sealIfHalfFull() {
+        locked(() -> {
+            if (tables != null && sealed == null && isFilledTo(0.5)) {
+                sealForLater();
+            }
+        });
     }
 
     /** Under the lock, when no table is sealed. */
     private void seal() {
         Memtable full = tables().open();
         tables = new LaneTables(budget.newTable(full.keys()), full);
-        sealed = new Sealed(full, new LanePosition(number, lanes, position), isDurable, reclaims);
+        sealed = new Sealed(this, full, new LanePosition(number, lanes, position), isDurable, reclaims);
         sealedPosition = position;
         reclaims = new ArrayList<>();
     }
@@ -200,16 +226,27 @@ final class Lane {
         }
     }
 
+    /** Writes the sealed tables of all lanes, unless the checkpoint of another lane has taken this one along. */
     private void writeSealed() {
-        Sealed due = sealed;
-        if (due == null) {
+        if (sealed == null) {
             return;
         }
-        if (!due.table.isEmpty()) {
+        List<Sealed> due = checkpoints.groupOf(this).stream()
+                .flatMap(lane -> Stream.ofNullable(lane.sealed))
+                .toList();
+        List<Sealed> written =
+                due.stream().filter(each -> !each.table.isEmpty()).toList();
+        if (!written.isEmpty()) {
             // A journal that ends before the stored position counts as damaged.
-            journal.sync();
-            checkpoints.write(due.table, due.isStored ? due.end::addTo : _ -> {});
+            written.forEach(each -> each.lane.journal.sync());
+            checkpoints.write(
+                    written.stream().map(Sealed::table).toList(),
+                    records -> written.stream().filter(Sealed::isStored).forEach(each -> each.end.addTo(records)));
         }
+        due.forEach(each -> each.lane.release(each));
+    }
+
+    private void release(Sealed due) {
         tables = new LaneTables(tables().open(), null);
         checkpointedPosition = due.end.position();
         budget.retire(due.table);

@@ -24,6 +24,11 @@ final class DeletedRanges {
         }
     }
 
+    /** Adds the ranges of other partitions. */
+    void add(DeletedRanges other) {
+        pieces.putAll(other.pieces);
+    }
+
     boolean isEmpty() {
         return pieces.isEmpty();
     }

@@ -39,6 +39,11 @@ final class KeyGroup {
         return prefix;
     }
 
+    /** About how many bytes its keys have with their values. */
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
     /** Adds a new key by its first entry. */
     void add(int address, int entryBytes) {
         if (count == added.length) {

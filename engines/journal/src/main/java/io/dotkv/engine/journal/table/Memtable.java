@@ -5,7 +5,6 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -190,23 +189,8 @@ public final class Memtable {
                 : new OverlayCursor(new MemtableCursor(this, state, within, deleted), older, from, to);
     }
 
-    /** Carries out what it holds as {@link Engine.Batch#sorted} describes it. Nothing is added any more. */
-    public void applyTo(Engine.Changes changes) {
-        byte[] from = {};
-        byte[] to = RebuildKeys.endOfStorage();
-        Collection<KeyGroup> all = groups.within(from, to);
-        DeletedRanges deleted = groups.deletedWithin(all, from, to, limit);
-        deleted.applyTo(changes);
-        List<KeyGroup> wanted =
-                all.stream().filter(group -> changes.wants(group.prefix())).toList();
-        MemtableCursor cursor = new MemtableCursor(this, limit, wanted, deleted);
-        for (byte[] key = cursor.seek(from); key != null; key = cursor.next()) {
-            if (cursor.isValue()) {
-                changes.put(key, cursor.value());
-            } else if (!deleted.covers(key)) {
-                changes.delete(key);
-            }
-        }
+    KeyGroups groups() {
+        return groups;
     }
 
     /** About how many bytes it has in a range. */

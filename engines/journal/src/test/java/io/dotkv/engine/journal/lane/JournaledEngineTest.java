@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +73,23 @@ class JournaledEngineTest extends EngineContract {
         Engine replayed = rig.open(8, 16 << 10);
         assertThat(statistic(replayed, "memtable.size")).isLessThan(16 << 10);
         assertThat(LaneRig.all(replayed)).hasSize(16);
+    }
+
+    @Test
+    void aCheckpointTakesTheLanesAlongThatAreHalfFull() {
+        Engine engine = rig.open(4, 80_000);
+        AtomicInteger batches = new AtomicInteger();
+        rig.beforeCheckpoint = batches::incrementAndGet;
+        write(engine, true, batch -> List.of(row(0, 1), row(4, 1)).forEach(key -> batch.put(key, new byte[3_000])));
+        write(engine, true, batch -> batch.put(row(1, 1), new byte[100]));
+        write(engine, true, batch -> batch.put(row(2, 1), new byte[10_000]));
+
+        rig.time.runFor(1);
+
+        assertThat(batches).hasValue(1);
+        assertThat(LaneRig.all(rig.stored)).hasSize(3);
+        rig.kill();
+        assertThat(LaneRig.all(rig.open(4, 80_000))).hasSize(4);
     }
 
     @Test
