@@ -111,6 +111,12 @@ spec:
             - name: DOTKV_CERTS
               value: /etc/dotkv/certs/$(POD_NAME)
             {{- end }}
+            {{- with ((.Values.resources).requests).cpu }}
+            {{- $cores := divf (toString . | trimSuffix "m") (toString . | hasSuffix "m" | ternary 1000 1) }}
+            # Without a CPU limit, Java would count all processors of the host.
+            - name: DOTKV_CORES
+              value: {{ ceil $cores | int | max 2 | quote }}
+            {{- end }}
             {{- with .Values.javaOptions }}
             - name: DOTKV_JAVA_OPTS
               value: {{ replace "$" "$$" . | quote }}

@@ -44,9 +44,9 @@ others_match() {
   [[ " ${DOTKV_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} " =~ $1 ]]
 }
 
-# One collector thread is enough for heaps of this size. Java takes no second choice, so ours yields.
+# choose_collector OPTION...: Java takes no second choice, so ours yields.
 choose_collector() {
-  others_match '-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC' || dotkv_java+=(-XX:+UseSerialGC)
+  others_match '-XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC' || dotkv_java+=("$@")
 }
 
 # size_client HEAP OPTION...: an initial heap that is meant for other programs must not exceed this one.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.cli.arguments.OptionsFile;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.launcher.node.NodeCommand;
+import io.dotkv.server.limits.MachineShare;
+import io.dotkv.server.limits.OwnMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,5 +173,24 @@ class StartScriptTest {
         assertThat(options("DOTKV_MAX_VALUE_BYTES=16777216 dotkv node")).contains("-Xmx536m");
         assertThat(options("dotkv node --max-value-bytes=16777216 --memory-mib 0600"))
                 .contains("-Xmx225m");
+    }
+
+    @Test
+    void onlyANodeWithManyCoresAndMuchMemoryCollectsInParallel() throws Exception {
+        Files.writeString(folder.resolve("large"), "cores = 08\nmemory-mib: 4096\n");
+        assertThat(options("dotkv node @large"))
+                .contains("-XX:ActiveProcessorCount=8", "-XX:+UseParallelGC")
+                .doesNotContain("-XX:+UseSerialGC");
+        assertThat(options("dotkv node @large --cores=2")).contains("-XX:+UseSerialGC");
+        assertThat(options("DOTKV_CORES=32 dotkv node")).contains("-XX:ActiveProcessorCount=32", "-XX:+UseSerialGC");
+        assertThat(options("DOTKV_JAVA_OPTS=-XX:+UseG1GC dotkv node @large")).doesNotContain("-XX:+UseParallelGC");
+        assertThat(options("dotkv node --cores many")).noneMatch(option -> option.contains("ActiveProcessorCount"));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theScriptAndTheNodeMeanTheSameByAutomaticMemory() throws Exception {
+        assertThat(options("dotkv node --memory-mib auto"))
+                .contains("-Ddotkv.memoryMib=" + (MachineShare.autoBytes(OwnMemory.usual(), OwnMemory.total()) >> 20));
     }
 }

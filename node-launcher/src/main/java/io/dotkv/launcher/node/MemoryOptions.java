@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.server.limits.MachineShare;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.server.limits.OwnMemory;
 import java.util.Optional;
@@ -19,8 +20,9 @@ public final class MemoryOptions {
             paramLabel = "MIB",
             description =
                     "Memory limit of the process in MiB, heap included; at least 512, more with larger "
-                            + "values. Default: the container's limit or a quarter of the machine, at most 1024, or what the other options need.")
-    private @Nullable Integer memoryMib;
+                            + "values. auto takes three quarters of the machine or container. "
+                            + "Default: the container's limit or a quarter of the machine, at most 1024, or what the other options need.")
+    private @Nullable String memoryMib;
 
     @Option(
             names = "--block-cache-mib",
@@ -40,7 +42,7 @@ public final class MemoryOptions {
      */
     public MemoryPlan plan(int maxValueBytes, boolean isDataInMemory, boolean isEmbedded) {
         MemoryPlan.Wishes wishes = new MemoryPlan.Wishes(
-                bytes("--memory-mib", memoryMib).or(() -> isEmbedded ? Optional.of(EMBEDDED_BYTES) : Optional.empty()),
+                limit().or(() -> isEmbedded ? Optional.of(EMBEDDED_BYTES) : Optional.empty()),
                 bytes("--block-cache-mib", blockCacheMib),
                 bytes("--memtable-mib", memtableMib));
         long heap = isEmbedded
@@ -53,6 +55,20 @@ public final class MemoryOptions {
                     : MemoryPlan.of(wishes, OwnMemory.usual(), OwnMemory.total(), heap, maxValueBytes);
         } catch (IllegalArgumentException tooSmall) {
             throw new UsageException(String.valueOf(tooSmall.getMessage()));
+        }
+    }
+
+    private Optional<Long> limit() {
+        if (memoryMib == null) {
+            return Optional.empty();
+        }
+        if (memoryMib.equalsIgnoreCase("auto")) {
+            return Optional.of(MachineShare.autoBytes(OwnMemory.usual(), OwnMemory.total()));
+        }
+        try {
+            return bytes("--memory-mib", Integer.valueOf(memoryMib));
+        } catch (NumberFormatException e) {
+            throw new UsageException("--memory-mib takes a whole number of MiB or auto, not '" + memoryMib + "'");
         }
     }
 

@@ -13,6 +13,7 @@ import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.NodeServer;
 import io.dotkv.server.ServerSettings;
 import io.dotkv.server.connection.FileLimits;
+import io.dotkv.server.limits.MachineShare;
 import io.dotkv.server.limits.OwnMemory;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.telemetry.live.LogQueue;
@@ -77,11 +78,7 @@ final class Node {
         this.settings = settings;
         NodeSecurity security = NodeSecurity.open(
                 settings.security(), settings.data(), settings.memory().userBytes());
-        this.ports = new Ports(
-                Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-                settings.wireCompression(),
-                security,
-                route);
+        this.ports = new Ports(settings.eventLoops(), settings.wireCompression(), security, route);
         this.metrics = new NodeMetrics(
                 settings.metrics(),
                 settings.name().name(),
@@ -151,6 +148,9 @@ final class Node {
         try {
             isStarted = node.start();
             if (isStarted) {
+                MachineShare.notice(
+                                settings.memory().limit(), OwnMemory.total(), settings.cores(), MachineShare.cores())
+                        .ifPresent(notice -> LOG.info("node {} {}", settings.name(), notice));
                 node.ports.scheduler().schedule(node::giveBackMemory, GIVE_BACK_NANOS);
                 node.ended.await();
             }

@@ -128,6 +128,9 @@ public final class NodeCommand implements Callable<Integer> {
     @Mixin
     private MemoryOptions memory = new MemoryOptions();
 
+    @Mixin
+    private CoresOption processors = new CoresOption();
+
     @Option(
             names = "--accept-copy",
             fallbackValue = "true",
@@ -287,6 +290,7 @@ public final class NodeCommand implements Callable<Integer> {
                 new ScrubSettings(Duration.ofHours(scrubPeriodHours).toNanos(), scrubKibPerSecond * 1024L),
                 metrics.settings(running.contains(Service.REPLICATION)),
                 memory.plan(maxValueBytes, !EngineChoices.named(engine).isDurable(), isEmbedded),
+                processors.cores(),
                 security.settings(nodeName().name(), listen),
                 http.hosts(),
                 redis.settings(running.contains(Service.REPLICATION), security),

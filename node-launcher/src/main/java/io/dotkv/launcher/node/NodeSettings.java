@@ -52,6 +52,7 @@ import java.util.TreeMap;
  * @param scrub how the replicas of the node are scrubbed in the background
  * @param metrics where metrics go
  * @param memory how the memory is divided
+ * @param cores the processors that the numbers of threads are chosen for
  * @param security TLS, authentication and the audit log
  * @param httpHosts the names under which the node answers HTTP without TLS, besides those of its addresses
  * @param redis the Redis port, if there is one
@@ -75,6 +76,7 @@ record NodeSettings(
         ScrubSettings scrub,
         MetricsSettings metrics,
         MemoryPlan memory,
+        int cores,
         SecuritySettings security,
         List<String> httpHosts,
         Optional<RedisChoice> redis,
@@ -123,16 +125,20 @@ record NodeSettings(
         return new ProcessInfo(version == null ? "" : version, Feature.CURRENT_FORMAT, current.over(shared));
     }
 
+    int eventLoops() {
+        return Math.max(1, cores / 2);
+    }
+
     /** The settings of the storage layer. */
     StorageSettings storageSettings() {
-        StorageSettings usual = StorageSettings.defaults(
-                storage.durability(), Runtime.getRuntime().availableProcessors());
+        StorageSettings usual = StorageSettings.defaults(storage.durability(), cores);
         KeyLimits limits = usual.replicas()
                 .keyLimits()
                 .withSiblings(storage.maxSiblings())
                 .withLeafBytes(maxKeyBytes())
                 .withValueBytes(requests.maxValueBytes());
-        return usual.with(usual.replicas()
+        return usual.with(new StorageSettings.Threads(usual.threads().shards(), memory.readers(cores)))
+                .with(usual.replicas()
                         .withKeyLimits(limits)
                         .with(storage.retention())
                         .withSummaryBytes(memory.rowSummaryBytes()))

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.server.limits.OwnMemory;
 import io.dotkv.storage.identity.FileIdentityStore;
 import io.dotkv.storage.identity.Identity;
 import io.dotkv.storage.identity.Owner;
+import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.telemetry.metrics.MetricsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -196,5 +198,21 @@ class NodeCommandTest {
                 .isInstanceOf(UsageException.class)
                 .hasMessageStartingWith(option.substring(0, option.indexOf('=')))
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theThreadsFollowTheCores() {
+        assertThat(settings("--cores=2").storageSettings().threads()).isEqualTo(new StorageSettings.Threads(1, 4));
+        assertThat(settings("--cores=6").storageSettings().threads()).isEqualTo(new StorageSettings.Threads(3, 6));
+        assertThat(settings("--cores=32").eventLoops()).isEqualTo(16);
+        assertThatThrownBy(() -> settings("--cores=0")).hasMessage("--cores takes 1 to 1024");
+    }
+
+    @Test
+    void theMemoryIsANumberOrAuto() {
+        assertThat(settings("--memory-mib=auto").memory().limit() >> 20).isEqualTo((OwnMemory.total() >> 20) * 3 / 4);
+        assertThatThrownBy(() -> settings("--memory-mib=2g"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("or auto");
     }
 }

@@ -31,6 +31,9 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     private static final long MIN_DATA = 64L << 20;
     private static final long BASE_HEAP = 152L << 20;
     private static final int CONNECTIONS_PER_NETWORK_MIB = 80;
+    private static final long HEAP_PER_READER = 46L << 20;
+    private static final int MIN_READERS = 4;
+    private static final int MAX_READERS = 64;
 
     /**
      * A value passes through so many copies at the worst: of several replicas, as a message, as a row, joined and
@@ -205,6 +208,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     /** Of the reserve: the Lua scripts that are running. */
     public long scriptBytes() {
         return limit / 16;
+    }
+
+    /** How many threads read from the disk: one for each processor, if the heap has room for their rows and pages. */
+    public int readers(int cores) {
+        return Math.clamp(Math.min(cores, heap / HEAP_PER_READER), MIN_READERS, MAX_READERS);
     }
 
     /** How many connections fit. Each takes 8 kB of the heap, and 20 kB in all with TLS: a fifth of either. */
