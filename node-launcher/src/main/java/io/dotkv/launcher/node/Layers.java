@@ -103,7 +103,7 @@ final class Layers {
         ExchangeSettings defaults = ExchangeSettings.defaults();
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().exchangeBytes()));
-        this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange);
+        this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange, settings.eventLoops());
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
         assembly.onClose(diagnostics::close);
@@ -169,6 +169,7 @@ final class Layers {
         var _ = members.watch(view -> {
             self = view.identity();
             lastView = view;
+            view.agreement().ifPresent(peers::follow);
             view.agreement().ifPresent(agreed -> replicas = agreed.layout().replicas());
         });
         ports.security().follow(members);
@@ -255,7 +256,7 @@ final class Layers {
         offer(
                 new StorageGrpcService(
                         storage,
-                        ports.exchange().with(diagnostics.tracer()),
+                        () -> ports.exchangeHere().with(diagnostics.tracer()),
                         exchange,
                         settings.facts(diagnostics.live()),
                         settings.memoryQuotas()),

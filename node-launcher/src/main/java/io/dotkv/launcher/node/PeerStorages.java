@@ -1,12 +1,15 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.server.PeerChannels;
+import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.RemoteStorage;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
+import io.dotkv.storage.grpc.exchange.ExchangeRoutes;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -16,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,19 +34,29 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
     private static final int IDLE_PROBES_PER_SECOND = 50;
 
     private final PeerChannels channels;
-    private final Supplier<ExchangePorts> ports;
+    private final Function<Executor, ExchangePorts> ports;
+    private final int loops;
     private final ExchangeSettings settings;
     private final Map<Target, Client> peers = new ConcurrentHashMap<>();
     private volatile @Nullable Client own;
+    private volatile Partitioning partitioning = new Partitioning(1);
+    private volatile int members;
 
     private record Target(NodeIdentity node, String address) {}
 
     private record Client(String name, Channel channel, RemoteStorage storage) {}
 
-    PeerStorages(PeerChannels channels, Supplier<ExchangePorts> ports, ExchangeSettings settings) {
+    PeerStorages(PeerChannels channels, Function<Executor, ExchangePorts> ports, ExchangeSettings settings, int loops) {
+        this.loops = loops;
         this.channels = channels;
         this.ports = ports;
         this.settings = settings;
+    }
+
+    /** A client keeps the number of streams that it was created with, so that no call overtakes another. */
+    void follow(Agreement agreement) {
+        partitioning = new Partitioning(agreement.layout().partitions());
+        members = agreement.nodes().size();
     }
 
     @Override
@@ -51,7 +66,10 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
                 .storage()
                 .map(address -> peers.computeIfAbsent(
                                 new Target(node, address),
-                                _ -> client(node.node(), channels.to(node, address, Identifications.STORAGE)))
+                                _ -> client(
+                                        node.node(),
+                                        channels.forStreams(
+                                                node.node(), () -> node, address, Identifications.STORAGE, streams())))
                         .storage());
     }
 
@@ -70,7 +88,8 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
 
     /** The storage of this node in another process. It stays open, and is reached before it has its assignment. */
     Storage own(String name, Supplier<NodeIdentity> self, String address) {
-        Client client = client(name, channels.toOwn(self, address, Identifications.STORAGE.takingUnknown()));
+        Client client = client(
+                name, channels.forStreams("", self, address, Identifications.STORAGE.takingUnknown(), streams()));
         own = client;
         return client.storage;
     }
@@ -80,8 +99,17 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
         return all().filter(client -> client.name.equals(name)).findFirst().map(Client::channel);
     }
 
-    private Client client(String name, Channel channel) {
-        return new Client(name, channel, new RemoteStorage(name, channel, ports.get(), settings));
+    private int streams() {
+        return ExchangeRoutes.streams(loops, members - 1);
+    }
+
+    private Client client(String name, List<PeerChannels.Pinned> connections) {
+        ExchangeRoutes routes = new ExchangeRoutes(
+                connections.stream()
+                        .map(each -> new ExchangeRoutes.Route(each.channel(), ports.apply(each.loop())))
+                        .toList(),
+                () -> partitioning);
+        return new Client(name, connections.getFirst().channel(), new RemoteStorage(name, routes, settings));
     }
 
     private Stream<Client> all() {

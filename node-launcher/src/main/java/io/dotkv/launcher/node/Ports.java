@@ -91,8 +91,13 @@ final class Ports implements AutoCloseable {
         return channels;
     }
 
-    ExchangePorts exchange() {
-        return new ExchangePorts(clock, scheduler, random(), loops.one());
+    ExchangePorts exchange(Executor sender) {
+        return new ExchangePorts(clock, scheduler, random(), sender);
+    }
+
+    /** For a stream that has come in: its answers are sent by the loop of its connection. */
+    ExchangePorts exchangeHere() {
+        return exchange(loops.currentOr(loops::one));
     }
 
     /** Names the present boot of the machine, where the system tells. */

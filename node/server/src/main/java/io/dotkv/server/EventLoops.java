@@ -52,12 +52,17 @@ public final class EventLoops implements AutoCloseable {
      * once.
      */
     public Executor current() {
+        return currentOr(() -> Runnable::run);
+    }
+
+    /** The loop of the calling thread, or for other threads the given executor. */
+    public Executor currentOr(Supplier<Executor> other) {
         for (EventExecutor loop : workers) {
             if (loop.inEventLoop()) {
                 return loop;
             }
         }
-        return Runnable::run;
+        return other.get();
     }
 
     public Class<? extends Channel> channelType() {

@@ -1,5 +1,6 @@
 package io.dotkv.server;
 
+import com.google.common.collect.Iterators;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.net.HostPort;
@@ -9,9 +10,12 @@ import io.dotkv.wire.identity.Mismatches;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +23,17 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * The channels to other processes. Each is created when it is first used, and is addressed to a node. The layers of one
  * node at one address share a connection. Another node that is thought to be at that address has its own, which can be
- * given up without disturbing the first. Any thread.
+ * given up without disturbing the first. Each further stream of the data path has a connection of its own too. Any
+ * thread.
  */
 public final class PeerChannels implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 10;
@@ -34,7 +41,7 @@ public final class PeerChannels implements AutoCloseable {
     static final int MAX_TRIED = 256;
 
     /** By address, then by the name of the node; the name is empty if the first caller named none. */
-    private final Map<String, Map<String, ManagedChannel>> channels = new LinkedHashMap<>();
+    private final Map<String, Map<String, Pinned>> channels = new LinkedHashMap<>();
 
     private final Map<Target, ManagedChannel> addressed = new ConcurrentHashMap<>();
 
@@ -46,13 +53,21 @@ public final class PeerChannels implements AutoCloseable {
 
     private final Mismatches mismatches = new Mismatches(new SystemClock());
     private final PeerCuts cuts = new PeerCuts();
-    private final EventLoopGroup loops;
+    /** The connections of further streams, which nothing else uses. */
+    private final Map<Further, Pinned> further = new HashMap<>();
+
+    private final Iterator<EventExecutor> loops;
     private final Class<? extends Channel> channelType;
     private final WireCompression compression;
     private final Guard guard;
     private final UnaryOperator<HostPort> route;
 
     private record Target(NodeIdentity meant, String address, Identification identification) {}
+
+    private record Further(String address, String name, int stream) {}
+
+    /** A channel with the event loop on which all its connections run. */
+    public record Pinned(ManagedChannel channel, Executor loop) {}
 
     public PeerChannels(EventLoops loops, WireCompression compression, Guard guard) {
         this(loops, compression, guard, UnaryOperator.identity());
@@ -63,7 +78,7 @@ public final class PeerChannels implements AutoCloseable {
         this.route = route;
         this.guard = guard;
         this.compression = compression;
-        this.loops = loops.workers();
+        this.loops = Iterators.cycle(loops.workers());
         this.channelType = loops.channelType();
     }
 
@@ -72,7 +87,7 @@ public final class PeerChannels implements AutoCloseable {
         return addressed.computeIfAbsent(
                 new Target(meant, address, identification),
                 _ -> new AddressedChannel(
-                        kept(address, meant.node()), address, () -> meant, identification, mismatches));
+                        kept(address, meant.node()).channel, address, () -> meant, identification, mismatches));
     }
 
     /**
@@ -82,12 +97,13 @@ public final class PeerChannels implements AutoCloseable {
     public synchronized ManagedChannel toAny(NodeIdentity meant, String address, Identification identification) {
         ManagedChannel channel = tried.computeIfAbsent(
                 new Target(meant, address, identification),
-                _ -> new AddressedChannel(shared(address, ""), address, () -> meant, identification, mismatches));
+                _ -> new AddressedChannel(
+                        shared(address, "").channel, address, () -> meant, identification, mismatches));
         if (tried.size() > MAX_TRIED) {
             String oldest = tried.pollFirstEntry().getKey().address();
             if (!kept.contains(oldest)) {
                 tried.keySet().removeIf(target -> target.address().equals(oldest));
-                Objects.requireNonNull(channels.remove(oldest)).values().forEach(ManagedChannel::shutdown);
+                Objects.requireNonNull(channels.remove(oldest)).values().forEach(each -> each.channel.shutdown());
             }
         }
         return channel;
@@ -95,7 +111,23 @@ public final class PeerChannels implements AutoCloseable {
 
     /** To a layer of this node in another process. */
     public ManagedChannel toOwn(Supplier<NodeIdentity> self, String address, Identification identification) {
-        return new AddressedChannel(kept(address, ""), address, self, identification, mismatches);
+        return new AddressedChannel(kept(address, "").channel, address, self, identification, mismatches);
+    }
+
+    /**
+     * For the streams of the data path to one storage. The first has the connection that the layers share.
+     *
+     * @param name of the node; empty for this node in another process
+     */
+    public synchronized List<Pinned> forStreams(
+            String name, Supplier<NodeIdentity> meant, String address, Identification identification, int streams) {
+        return IntStream.range(0, streams)
+                .mapToObj(stream -> stream == 0
+                        ? kept(address, name)
+                        : further.computeIfAbsent(new Further(address, name, stream), _ -> open(address)))
+                .map(each -> new Pinned(
+                        new AddressedChannel(each.channel, address, meant, identification, mismatches), each.loop))
+                .toList();
     }
 
     /** Who has lately answered in the place of whom. */
@@ -108,26 +140,27 @@ public final class PeerChannels implements AutoCloseable {
         return cuts;
     }
 
-    private synchronized ManagedChannel kept(String address, String name) {
+    private synchronized Pinned kept(String address, String name) {
         kept.add(address);
         return shared(address, name);
     }
 
-    private synchronized ManagedChannel shared(String address, String name) {
-        Map<String, ManagedChannel> byName = channels.computeIfAbsent(address, _ -> new LinkedHashMap<>());
+    private synchronized Pinned shared(String address, String name) {
+        Map<String, Pinned> byName = channels.computeIfAbsent(address, _ -> new LinkedHashMap<>());
         if (name.isEmpty() && !byName.isEmpty()) {
             return byName.values().iterator().next();
         }
         // The first named node takes over the connection by which its address was tried as a seed.
-        ManagedChannel unnamed = byName.remove("");
+        Pinned unnamed = byName.remove("");
         return byName.computeIfAbsent(name, _ -> unnamed != null ? unnamed : open(address));
     }
 
-    private ManagedChannel open(String address) {
+    private Pinned open(String address) {
+        EventLoop loop = (EventLoop) loops.next();
         HostPort endpoint = route.apply(HostPort.parse(address.strip()).reachable());
         // Not forTarget: brackets of an IPv6 address are no part of a target's path.
-        return guard.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
-                .eventLoopGroup(loops)
+        ManagedChannel channel = guard.secure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
+                .eventLoopGroup(loop)
                 .channelFactory(
                         cuts.sockets(endpoint, new ConnectTimeout().sockets(channelType)), InetSocketAddress.class)
                 .directExecutor()
@@ -138,10 +171,12 @@ public final class PeerChannels implements AutoCloseable {
                 .disableRetry()
                 .intercept(compression.ofCalls())
                 .build();
+        return new Pinned(channel, loop);
     }
 
     @Override
     public synchronized void close() {
-        channels.values().forEach(byName -> byName.values().forEach(ManagedChannel::shutdownNow));
+        channels.values().forEach(byName -> byName.values().forEach(each -> each.channel.shutdownNow()));
+        further.values().forEach(each -> each.channel.shutdownNow());
     }
 }

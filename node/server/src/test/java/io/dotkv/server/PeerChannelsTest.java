@@ -30,4 +30,19 @@ class PeerChannelsTest {
             assertThat(toAny(channels, 1).isShutdown()).isFalse();
         }
     }
+
+    @Test
+    void eachStreamToANodeHasItsOwnConnectionOnItsOwnLoop() {
+        try (EventLoops loops = new EventLoops(4);
+                PeerChannels channels = new PeerChannels(loops, WireCompression.NONE, new OpenGuard())) {
+            ManagedChannel shared = toAny(channels, 1);
+            var streams =
+                    channels.forStreams("a", () -> NodeIdentity.UNKNOWN, "127.0.0.1:1", Identification.BY_HEADERS, 3);
+
+            shared.shutdown();
+
+            assertThat(streams).map(each -> each.channel().isShutdown()).containsExactly(true, false, false);
+            assertThat(streams).map(PeerChannels.Pinned::loop).doesNotHaveDuplicates();
+        }
+    }
 }

@@ -26,11 +26,11 @@ import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.StorageStatus;
 import io.dotkv.storage.grpc.codec.UsageCodec;
-import io.dotkv.storage.grpc.exchange.ExchangeLink;
+import io.dotkv.storage.grpc.exchange.ExchangeLinks;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
+import io.dotkv.storage.grpc.exchange.ExchangeRoutes;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.grpc.exchange.PendingCall;
-import io.dotkv.storage.grpc.exchange.SingleCall;
 import io.dotkv.wire.Rpc;
 import io.dotkv.wire.TraceHeaders;
 import io.dotkv.wire.UnaryReply;
@@ -42,8 +42,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The storage of another process. Reads, mutations and applies share one long-lived stream, which opens again by
- * itself; everything else is a call of its own.
+ * The storage of another process. Reads, mutations and applies share one or a few long-lived streams, which open again
+ * by themselves; everything else is a call of its own.
  *
  * <p>What is known of a call that got no answer: it is refused with {@link Refusal.Reason#UNREACHABLE} (or
  * {@code OVERLOADED}, {@code EXPIRED}) when it was never given to the stream, and unknown when it was. Calls end within
@@ -57,7 +57,7 @@ public final class RemoteStorage implements Storage {
     private final ExchangePorts ports;
     private final ExchangeSettings settings;
     private final StorageServiceStub stub;
-    private final ExchangeLink link;
+    private final ExchangeLinks links;
 
     /**
      * Begins to connect.
@@ -65,21 +65,32 @@ public final class RemoteStorage implements Storage {
      * @param peer names the other process in messages: its node or its address
      */
     public RemoteStorage(String peer, Channel channel, ExchangePorts ports, ExchangeSettings settings) {
+        this(peer, ExchangeRoutes.of(channel, ports), settings);
+    }
+
+    /** The same with a stream on each of several connections. */
+    public RemoteStorage(String peer, ExchangeRoutes routes, ExchangeSettings settings) {
         this.peer = peer;
-        this.ports = ports;
+        this.ports = routes.connections().getFirst().ports();
         this.settings = settings;
-        stub = StorageServiceGrpc.newStub(channel);
-        link = new ExchangeLink(peer, channel, ports, settings);
-        link.start();
+        stub = StorageServiceGrpc.newStub(routes.connections().getFirst().channel());
+        links = new ExchangeLinks(peer, routes, settings);
     }
 
     @Override
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
         return switch (call) {
-            case Requests.Read it -> it.answeredBy(streamed(PendingCall.read(it)));
-            case Requests.Apply it -> it.answeredBy(streamed(PendingCall.apply(it)));
-            case Requests.Paxos it -> it.answeredBy(streamed(PendingCall.paxos(it.call())));
-            case Requests.Execute it -> it.answeredBy(streamed(PendingCall.execute(it)));
+            case Requests.Read it ->
+                it.answeredBy(links.send(it.key(), PendingCall.read(it)).answer());
+            case Requests.Apply it ->
+                it.answeredBy(
+                        links.sendDelta(it.delta().key(), PendingCall.apply(it)).answer());
+            case Requests.Paxos it ->
+                it.answeredBy(links.send(it.call().key(), PendingCall.paxos(it.call()))
+                        .answer());
+            case Requests.Execute it ->
+                it.answeredBy(links.sendCommands(it.commands(), PendingCall.execute(it))
+                        .answer());
             case Requests.Assume it ->
                 changing(
                         it,
@@ -149,14 +160,9 @@ public final class RemoteStorage implements Storage {
         };
     }
 
-    private <T> CompletionStage<Outcome<T>> streamed(SingleCall<?, T> call) {
-        link.send(call);
-        return call.answer();
-    }
-
     @Override
     public void mutate(Requests.Mutate request, MutationListener listener) {
-        link.send(new PendingCall.OfMutate(request, listener));
+        links.send(request.key(), new PendingCall.OfMutate(request, listener));
     }
 
     @Override
@@ -169,33 +175,33 @@ public final class RemoteStorage implements Storage {
 
     @Override
     public boolean isReachable() {
-        return link.isEstablished();
+        return links.isEstablished();
     }
 
     @Override
     public boolean isAnswering() {
-        return link.isAnswering();
+        return links.isAnswering();
     }
 
     @Override
     public int format() {
-        return link.format();
+        return links.format();
     }
 
     @Override
     public boolean isBatching() {
-        return link.isBatching();
+        return links.isBatching();
     }
 
     /** Sends heartbeats no more often than this while no call waits. */
     public void probeWhenIdleEvery(Duration interval) {
-        link.probeWhenIdleEvery(interval);
+        links.probeWhenIdleEvery(interval);
     }
 
-    /** Ends the stream; calls in flight end unknown. */
+    /** Ends the streams; calls in flight end unknown. */
     @Override
     public void close() {
-        link.close();
+        links.close();
     }
 
     /** An rpc that changes nothing. */

@@ -49,6 +49,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Offers a storage to other processes. Handlers run on the event loop and never block; answers are given by whichever
@@ -57,20 +58,27 @@ import java.util.function.Function;
 public final class StorageGrpcService implements BindableService {
     private final Storage storage;
     private final ExchangePorts ports;
+    private final Supplier<ExchangePorts> portsOfStream;
     private final ExchangeSettings settings;
     private final TimeLimits limits;
     private final ProcessInfo facts;
     private final MemoryQuotas memory;
 
     /**
+     * @param ports is asked for each stream, on the thread that has taken the stream
      * @param facts what is told of the process beside its storage
      * @param memory how the process divides its memory
      */
     public StorageGrpcService(
-            Storage storage, ExchangePorts ports, ExchangeSettings settings, ProcessInfo facts, MemoryQuotas memory) {
+            Storage storage,
+            Supplier<ExchangePorts> ports,
+            ExchangeSettings settings,
+            ProcessInfo facts,
+            MemoryQuotas memory) {
         this.memory = memory;
         this.storage = storage;
-        this.ports = ports;
+        this.ports = ports.get();
+        this.portsOfStream = ports;
         this.settings = settings;
         this.facts = facts;
         limits = settings.timeouts().limits();
@@ -197,8 +205,8 @@ public final class StorageGrpcService implements BindableService {
     }
 
     StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
-        ExchangeHandler handler =
-                new ExchangeHandler(storage, ports, settings, (ServerCallStreamObserver<ExchangeResponse>) observer);
+        ExchangeHandler handler = new ExchangeHandler(
+                storage, portsOfStream.get(), settings, (ServerCallStreamObserver<ExchangeResponse>) observer);
         handler.open();
         return handler;
     }

@@ -148,6 +148,10 @@ final class InProcess implements AutoCloseable {
     /** The service of a process that tells nothing of itself. */
     static StorageGrpcService service(Storage storage, ExchangePorts ports, ExchangeSettings settings) {
         return new StorageGrpcService(
-                storage, ports, settings, new ProcessInfo("", 0, new TreeMap<>()), new MemoryQuotas(0, 0, 0, 0, 0));
+                storage,
+                () -> ports,
+                settings,
+                new ProcessInfo("", 0, new TreeMap<>()),
+                new MemoryQuotas(0, 0, 0, 0, 0));
     }
 }

@@ -1,0 +1,144 @@
+package io.dotkv.storage.grpc.exchange;
+
+import io.dotkv.commands.Command;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.Partitioning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams to one storage. All calls of a partition travel on the same stream, so they arrive in the order in which
+ * they were sent: deltas in the order of their dots, and a read behind the write before it. The storage counts as
+ * reachable only while all streams stand.
+ *
+ * <p>Commands on several keys take the stream of the first key. They read only this replica, so they must not overtake
+ * a delta for another of their keys, which the other replicas may have acknowledged. They wait for the answers to such
+ * deltas.
+ *
+ * <p>Any thread.
+ */
+public final class ExchangeLinks {
+    /** Maps a key to a slot, and the elements of a collection to the slot of their key. */
+    private static final Partitioning SLOTS = new Partitioning(8192);
+
+    private final List<ExchangeLink> links;
+    private final Supplier<Partitioning> partitioning;
+    private final ExchangePorts ports;
+    /**
+     * For each stream and slot, the last delta while it is unanswered. Its answer shows that all earlier ones arrived.
+     */
+    private final AtomicReferenceArray<@Nullable CompletableFuture<?>> unanswered;
+
+    /** Begins to connect. */
+    public ExchangeLinks(String peer, ExchangeRoutes routes, ExchangeSettings settings) {
+        links = routes.connections().stream()
+                .map(route -> new ExchangeLink(peer, route.channel(), route.ports(), settings))
+                .toList();
+        partitioning = routes.partitioning();
+        ports = routes.connections().getFirst().ports();
+        unanswered = new AtomicReferenceArray<>(links.size() > 1 ? links.size() * SLOTS.partitions() : 0);
+        links.forEach(ExchangeLink::start);
+    }
+
+    /** Sends a call on one key, and returns it. */
+    public <C extends PendingCall> C send(Key key, C call) {
+        links.get(streamOf(key)).send(call);
+        return call;
+    }
+
+    /** Sends a call that brings a delta, and returns it. */
+    public <T> SingleCall<?, T> sendDelta(Key key, SingleCall<?, T> call) {
+        int stream = streamOf(key);
+        if (links.size() > 1) {
+            int slot = slotOf(stream, key);
+            CompletableFuture<?> answer = call.answer().toCompletableFuture();
+            unanswered.set(slot, answer);
+            var _ = answer.thenRun(() -> unanswered.compareAndSet(slot, answer, null));
+        }
+        links.get(stream).send(call);
+        return call;
+    }
+
+    /** Sends a call that brings these commands, and returns it. */
+    public <C extends PendingCall> C sendCommands(List<Command> commands, C call) {
+        int stream = streamOf(commands.getFirst().key());
+        List<CompletableFuture<?>> ahead = links.size() > 1 ? deltasBeside(stream, commands) : List.of();
+        if (ahead.isEmpty()) {
+            links.get(stream).send(call);
+            return call;
+        }
+        CompletableFuture<?> free = CompletableFuture.allOf(ahead.toArray(CompletableFuture<?>[]::new));
+        // At its deadline, the link refuses the call.
+        var timer = ports.scheduler()
+                .schedule(
+                        () -> free.cancel(false),
+                        Math.max(0, call.deadlineNanos() - ports.clock().monotonicNanos()));
+        var _ = free.whenComplete((_, _) -> {
+            timer.cancel();
+            links.get(stream).send(call);
+        });
+        return call;
+    }
+
+    private List<CompletableFuture<?>> deltasBeside(int stream, List<Command> commands) {
+        List<CompletableFuture<?>> found = new ArrayList<>();
+        for (Command command : commands.subList(1, commands.size())) {
+            int other = streamOf(command.key());
+            CompletableFuture<?> answer = other == stream ? null : unanswered.get(slotOf(other, command.key()));
+            if (answer != null) {
+                found.add(answer);
+            }
+        }
+        return found;
+    }
+
+    private int streamOf(Key key) {
+        return links.size() == 1 ? 0 : partitioning.get().partitionOf(key).number() % links.size();
+    }
+
+    private static int slotOf(int stream, Key key) {
+        return stream * SLOTS.partitions() + SLOTS.partitionOf(key).number();
+    }
+
+    /** All streams end at the same process. */
+    public int format() {
+        return links.getFirst().format();
+    }
+
+    public boolean isEstablished() {
+        return all(ExchangeLink::isEstablished);
+    }
+
+    public boolean isAnswering() {
+        return all(ExchangeLink::isAnswering);
+    }
+
+    public boolean isBatching() {
+        return !all(link -> !link.isBatching());
+    }
+
+    /** Every request asks, so it allocates nothing. */
+    private boolean all(Predicate<ExchangeLink> holds) {
+        for (int index = 0; index < links.size(); index++) {
+            if (!holds.test(links.get(index))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** All streams together send heartbeats no more often than this while no call waits. */
+    public void probeWhenIdleEvery(Duration interval) {
+        links.forEach(link -> link.probeWhenIdleEvery(interval.multipliedBy(links.size())));
+    }
+
+    public void close() {
+        links.forEach(ExchangeLink::close);
+    }
+}
