@@ -114,6 +114,8 @@ soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, a
 	$(MAKE) lint
 	$(MAKE) compat ARGS=-Ddotkv.figures=full
 	$(MAKE) cases
+	$(MAKE) test TESTS=DrillTest,RollingUpgradeTest ARGS=-Ddotkv.cores=32
+	tools/peers/large-machine stalls
 	$(MAKE) test TESTS='Storage*Test,LocalStorageTest,UpdateTest' ARGS=-Ddotkv.engine=log
 	$(MAKE) model RUNS=20000
 	.ci/with-demo .ci/soak/autoscale-check

@@ -25,7 +25,7 @@ final class KillDrillTest {
 
     /** Two of the nodes have two loops, shards and journals, whatever the machine has. */
     private static void start(RunningNode node) {
-        int processors = node.name().equals("n1") ? 2 : 4;
+        int processors = node.name().equals("n1") ? 2 : Integer.getInteger("dotkv.cores", 4);
         node.through("env", "DOTKV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + processors)
                 .withRedis()
                 .start();

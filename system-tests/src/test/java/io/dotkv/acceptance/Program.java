@@ -86,6 +86,10 @@ final class Program {
             // The process ends before optimized code would pay off.
             process.environment().put("DOTKV_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         }
+        Integer cores = Integer.getInteger("dotkv.cores");
+        if (cores != null) {
+            process.environment().merge("DOTKV_JAVA_OPTS", " -XX:ActiveProcessorCount=" + cores, String::concat);
+        }
         try {
             return process.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                     .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
