@@ -1,6 +1,5 @@
 package io.dotkv.cluster.api.layout;
 
-import io.dotkv.cluster.api.Agreement;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -9,8 +8,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The initial facts of a cluster, which its founders agreed on. They never change. What is agreed later begins from it,
- * see {@link Agreement}.
+ * The initial facts of a cluster, which its founders agreed on. They never change. What is agreed later begins from
+ * these facts.
  *
  * @param clusterId 32 hexadecimal digits; tells clusters apart
  * @param clusterKey 32 random bytes that authenticate contexts; shown to nobody

@@ -34,9 +34,9 @@ public final class NumberedLayout {
         if (version < 1) {
             throw new IllegalArgumentException("the version of a layout is 1 or more, not " + version);
         }
-        if (replicas < 1 || replicas > Formation.MAX_REPLICAS) {
+        if (replicas < 1 || replicas > PartitionId.MAX_REPLICAS) {
             throw new IllegalArgumentException(
-                    "a partition has 1 to " + Formation.MAX_REPLICAS + " replicas, not " + replicas);
+                    "a partition has 1 to " + PartitionId.MAX_REPLICAS + " replicas, not " + replicas);
         }
         if (Integer.bitCount(placements.length) != 1 || placements.length > PartitionId.MAX_PARTITIONS) {
             throw new IllegalArgumentException("the number of partitions is a power of two up to "

@@ -1,5 +1,6 @@
 package io.dotkv.cluster.api.layout;
 
+import io.dotkv.kernel.PartitionId;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -63,8 +64,8 @@ public final class Placement {
     }
 
     private static void check(int[] set) {
-        if (set.length < 1 || set.length > Formation.MAX_REPLICAS || !areDistinctNumbers(set)) {
-            throw new IllegalArgumentException("a partition has 1 to " + Formation.MAX_REPLICAS
+        if (set.length < 1 || set.length > PartitionId.MAX_REPLICAS || !areDistinctNumbers(set)) {
+            throw new IllegalArgumentException("a partition has 1 to " + PartitionId.MAX_REPLICAS
                     + " replicas on different numbered members, not " + Arrays.toString(set));
         }
     }

@@ -1,6 +1,5 @@
 package io.dotkv.cluster.api.state;
 
-import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
@@ -36,12 +35,12 @@ public sealed interface LayoutChange extends StateChange {
             return applied(state, after, targets.keySet(), placement -> !placement.isMoving(), layout -> {
                 for (List<Integer> target : targets.values()) {
                     if (target.isEmpty()
-                            || target.size() > Formation.MAX_REPLICAS
+                            || target.size() > PartitionId.MAX_REPLICAS
                             || target.stream().distinct().count() < target.size()
                             || !target.stream().allMatch(state::hasNumber)) {
                         return new Outcome.Refused(
                                 Refusal.UNFIT,
-                                "a partition moves to 1 to " + Formation.MAX_REPLICAS + " different members, not to "
+                                "a partition moves to 1 to " + PartitionId.MAX_REPLICAS + " different members, not to "
                                         + target);
                     }
                 }
@@ -99,10 +98,10 @@ public sealed interface LayoutChange extends StateChange {
         @Override
         public Outcome apply(ClusterState state) {
             int present = state.layout().replicas();
-            if (wanted < 1 || wanted > Formation.MAX_REPLICAS) {
+            if (wanted < 1 || wanted > PartitionId.MAX_REPLICAS) {
                 return new Outcome.Refused(
                         Refusal.UNFIT,
-                        "a partition has 1 to " + Formation.MAX_REPLICAS + " replicas, not "
+                        "a partition has 1 to " + PartitionId.MAX_REPLICAS + " replicas, not "
                                 + Integer.toUnsignedString(wanted));
             }
             if (present == wanted) {
