@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * refusal brings.
  *
  * <p>A program takes effect at its commit. One that changes nothing takes effect at its only read, or else at a last
- * read that finds the same versions. That holds for error replies too.
+ * read that finds the same versions. That holds for error replies too. Commands that only overwrite keys, such as a
+ * plain {@code SET}, commit without a read.
  *
  * <p>Source: Kung and Robinson, <i>On Optimistic Methods for Concurrency Control</i>, 1981.
  */
@@ -49,7 +50,7 @@ final class StrictDatabase implements Database {
                     ? new DirectKeyspace(1, (some, origin) -> send(caller, some, origin)).carryOut(caller, program)
                     : CompletableFuture.completedFuture(Errors.CROSSSLOT);
         }
-        return transact(caller, scope, run -> caller.guard(() -> program.run(run)))
+        return transact(caller, scope, false, run -> caller.guard(() -> program.run(run)))
                 .thenApply(result -> switch (result) {
                     case Result.Done<Reply>(Reply reply) -> reply;
                     case Result.Failed<Reply> failed -> Errors.of(failed);
@@ -66,7 +67,8 @@ final class StrictDatabase implements Database {
                 first.stream().map(each -> each.key().bytes()).toList(),
                 false,
                 first.stream().anyMatch(each -> each.verb().writes()));
-        return transact(caller, scope, run -> CompletableFuture.completedFuture(run.runFirst(first, origin)))
+        boolean isBlind = first.stream().allMatch(each -> each.verb().writes() && !each.readsOldValue());
+        return transact(caller, scope, isBlind, run -> CompletableFuture.completedFuture(run.runFirst(first, origin)))
                 .thenCompose(result -> switch (result) {
                     case Result.Done<List<Executed>>(List<Executed> all) -> CompletableFuture.completedFuture(all);
                     case Result.NotApplied<?>(Failure failure)
@@ -84,8 +86,11 @@ final class StrictDatabase implements Database {
     }
 
     private <T> CompletionStage<Result<T>> transact(
-            Requester caller, Scope scope, Function<StrictRun, CompletionStage<T>> body) {
+            Requester caller, Scope scope, boolean isBlind, Function<StrictRun, CompletionStage<T>> body) {
         Attempts<T> attempts = new Attempts<>(caller, body);
+        if (isBlind) {
+            attempts.run.overwrite(scope.keys());
+        }
         return scope.writes() && caller.mayWriteAny(scope.keys())
                 ? turns.inTurn(
                         KeySpace.groupOf(scope.keys().getFirst()), caller.scheduler(), () -> attempts.start(scope))

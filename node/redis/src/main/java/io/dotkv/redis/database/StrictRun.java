@@ -16,10 +16,12 @@ import io.dotkv.storage.api.strict.Receipt;
 import io.dotkv.storage.api.strict.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,7 @@ final class StrictRun implements Keyspace {
     private @Nullable String origin;
     private @Nullable Instant time;
     private boolean isOver;
+    private boolean isBlind;
 
     StrictRun(Databases databases, Requester caller) {
         this.databases = databases;
@@ -96,6 +99,16 @@ final class StrictRun implements Keyspace {
             copies.put(entry.key(), StrictCopy.of(entry, nowMillis));
             hold(256L + entry.key().length());
         }
+    }
+
+    /**
+     * Takes keys for absent without a read, for commands that only overwrite them. Its commit then has no conditions.
+     */
+    void overwrite(List<Bytes> keys) {
+        isBlind = true;
+        take(keys.stream()
+                .map(key -> new StrictOperation.Entry(key, Optional.empty()))
+                .toList());
     }
 
     private void hold(long bytes) {
@@ -207,15 +220,16 @@ final class StrictRun implements Keyspace {
         if (changes.isEmpty() && reads <= 1) {
             return Result.done(UNCHANGED);
         }
-        Transaction transaction = new Transaction(
-                copies.sequencedValues().stream().map(StrictCopy::condition).toList(), changes);
+        Collection<StrictCopy> read = isBlind ? List.of() : copies.sequencedValues();
+        Transaction transaction =
+                new Transaction(read.stream().map(StrictCopy::condition).toList(), changes);
         if (transaction.sizeBytes() > 2L * Group.MAX_BYTES) {
             return Result.refused(new Failure(
                     Failure.Reason.CHANGE_IMPOSSIBLE,
                     "Nothing was changed: a group holds at most " + Group.MAX_BYTES + " bytes."));
         }
         return caller.execute(new StrictOperation.Transact(
-                transaction, List.copyOf(copies.sequencedKeySet()), "", databases.deadlineNanos()));
+                transaction, read.stream().map(StrictCopy::key).toList(), "", databases.deadlineNanos()));
     }
 
     void committed() {
