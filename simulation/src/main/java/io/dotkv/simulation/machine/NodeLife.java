@@ -68,6 +68,7 @@ final class NodeLife {
                 profile.storage(),
                 node.disk().machineBoot(),
                 new ScheduledWorkers(endpoint.scheduler(), node.disk()));
+        storage.onDefect(defect -> context.defect("the storage of " + id + " failed by a defect: " + defect));
         this.offered = new ObservedStorage(context.fittings().storage(id, storage), node, endpoint, context);
         PeerTransports transports = new PeerTransports(context.network(), endpoint, context.fittings());
         LocalGossip gossip = layers.gossip(id.name(), transports, mounted.generations());

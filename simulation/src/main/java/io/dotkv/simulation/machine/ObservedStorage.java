@@ -46,13 +46,13 @@ final class ObservedStorage extends ForwardingStorage {
     }
 
     /**
-     * A defect that the storage itself has noticed and reported as an outcome must not pass for a fault of the disk.
+     * The stage of a storage fails only by a defect, which must not pass for a fault of the disk.
      */
     @Override
     protected <T> CompletionStage<Outcome<T>> answer(CompletionStage<Outcome<T>> answer) {
         return answer.whenComplete((outcome, failure) -> {
-            if (failure != null || (outcome instanceof Outcome.Unknown<T>(String why) && why.contains("defect"))) {
-                context.defect("the storage of " + node.id() + " failed by a defect: " + outcome + " " + failure);
+            if (failure != null) {
+                context.defect("the storage of " + node.id() + " failed by a defect: " + failure);
             }
         });
     }

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -364,6 +365,11 @@ public final class LocalStorage implements Storage {
     /** Sets who is told the number of tasks of each group commit, on the thread of its shard. */
     public void onCommit(IntConsumer listener) {
         shards.forEach(shard -> shard.onCommit(listener));
+    }
+
+    /** Sets who is told of an unexpected exception of a reader. Its caller only sees an unknown outcome. */
+    public void onDefect(Consumer<RuntimeException> listener) {
+        readers.onDefect(listener);
     }
 
     /** Sets who is told of keys that expire. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ final class ReadWorkers implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(ReadWorkers.class);
 
     private final Workers.Pool pool;
+    private volatile Consumer<RuntimeException> onDefect = _ -> {};
 
     ReadWorkers(Workers.Pool pool) {
         this.pool = pool;
@@ -56,13 +58,18 @@ final class ReadWorkers implements Executor {
         return answer;
     }
 
-    private static <T> Outcome<T> run(Supplier<Outcome<T>> work) {
+    void onDefect(Consumer<RuntimeException> listener) {
+        onDefect = listener;
+    }
+
+    private <T> Outcome<T> run(Supplier<Outcome<T>> work) {
         try {
             return work.get();
         } catch (EngineException e) {
             return Outcome.refused(new Refusal(Refusal.Reason.ENGINE_FAILED, 0, String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
             LOG.error("unexpected error in the storage", e);
+            onDefect.accept(e);
             return Outcome.unknown("unexpected error in the storage: " + e);
         }
     }
