@@ -18,6 +18,8 @@ public enum Feature {
     USERS_IN_RECEIPTS(4),
     /** A fallback can promise to keep no writes of actors that are about to be retired. */
     FENCED_HINTS(5),
+    /** A pull can tell the id of a write with neither its row nor its key. */
+    IDS_WITHOUT_KEYS(5),
     /** The preferred replica for commands depends on the partition, and replicas take the calls that go with that. */
     SHARED_COMMANDS(5);
 

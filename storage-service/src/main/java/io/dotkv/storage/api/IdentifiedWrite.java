@@ -10,14 +10,15 @@ import java.util.Optional;
  * The write id of consecutive events of one actor.
  *
  * @param name empty when whoever says this has the events and does not know their name
- * @param key of the write; empty when a row of it comes in the same message
+ * @param key of the write; empty when a row of it comes in the same message, or the sender has not kept it
  * @param first the first of the events
  * @param count how many there are, at least 1
+ * @param isWithoutRow whether it follows the rows of an answer, because its events have left the log
  */
-public record IdentifiedWrite(Optional<WriteId> name, Optional<Key> key, Dot first, int count) {
+public record IdentifiedWrite(Optional<WriteId> name, Optional<Key> key, Dot first, int count, boolean isWithoutRow) {
     /** A write of a row in the same message. */
     public IdentifiedWrite(Optional<WriteId> name, Dot first, int count) {
-        this(name, Optional.empty(), first, count);
+        this(name, Optional.empty(), first, count, false);
     }
 
     /** All its events. */

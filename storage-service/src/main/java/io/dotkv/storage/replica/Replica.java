@@ -253,6 +253,7 @@ public final class Replica {
      * the count is rounded up to a power of two. Any thread.
      */
     public void shareMemory(int replicas) {
+        rows.writes().shareMemory(replicas);
         shareBytes = settings.summaryBytes() / IntMath.ceilingPowerOfTwo(replicas);
         rows.staging().summaries().limit(shareBytes);
     }

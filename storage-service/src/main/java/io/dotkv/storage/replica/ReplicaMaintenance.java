@@ -2,6 +2,7 @@ package io.dotkv.storage.replica;
 
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Retirements;
 import io.dotkv.storage.api.feed.FeedPosition;
@@ -139,7 +140,9 @@ public final class ReplicaMaintenance {
 
     /** Drops what is remembered of writes when it is old. Called now and then. */
     public void forgetOldWrites(long nowNanos) {
-        if (rows.staging().isEmpty() && rows.writes().isEmpty() && rows.writes().turnIfDue(nowNanos)) {
+        Actor own = agreed.own();
+        rows.writes().keepLongKeysOf(own != null && peers.support(Feature.IDS_WITHOUT_KEYS) ? own.node() : 0);
+        if (rows.staging().isEmpty() && rows.writes().isEmpty() && rows.writes().age(nowNanos)) {
             rows.writeIds().forget();
         }
     }

@@ -197,7 +197,8 @@ public final class PullCodec {
     private static io.dotkv.proto.storage.v1.NamedWrite encode(IdentifiedWrite write) {
         var message = io.dotkv.proto.storage.v1.NamedWrite.newBuilder()
                 .setFirst(AlgebraCodec.encode(write.first()))
-                .setCount(write.count());
+                .setCount(write.count())
+                .setKeyOmitted(write.isWithoutRow() && write.key().isEmpty());
         write.name().ifPresent(name -> message.setName(UnsafeByteOperations.unsafeWrap(name.encode())));
         write.key().ifPresent(key -> message.setKey(AlgebraCodec.encode(key.bytes())));
         return message.build();
@@ -221,7 +222,8 @@ public final class PullCodec {
                         : Optional.of(WriteId.decode(write.getName().toByteArray())),
                 write.getKey().isEmpty() ? Optional.empty() : Optional.of(AlgebraCodec.decodeKey(write.getKey())),
                 first,
-                write.getCount());
+                write.getCount(),
+                write.getKeyOmitted() || !write.getKey().isEmpty());
     }
 
     private static io.dotkv.proto.storage.v1.KeyRange encode(PullMessage.KeyRange range) {

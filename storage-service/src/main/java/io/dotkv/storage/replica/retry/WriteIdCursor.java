@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.retry;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.types.Update;
@@ -45,9 +46,9 @@ public final class WriteIdCursor {
             while (left > 0 && records.next()) {
                 WriteRecord record = WriteIdTable.decode(records.value());
                 for (WriteRecord.Try each : record.tries()) {
-                    if (!record.key().isEmpty() && isWanted(each)) {
+                    if (record.isOfRequest() && isWanted(each)) {
                         WriteId name = EngineKeys.idOfWrite(records.key());
-                        addNames(names, name, new Key(record.key()), each);
+                        addNames(names, name, record.key(), each);
                         left -= NAME_BYTES + record.key().length();
                     }
                 }
@@ -63,13 +64,14 @@ public final class WriteIdCursor {
     }
 
     /** A restored row can have more events than one name in a message may have. */
-    private static void addNames(List<IdentifiedWrite> names, WriteId name, Key key, WriteRecord.Try each) {
+    private static void addNames(List<IdentifiedWrite> names, WriteId name, Bytes key, WriteRecord.Try each) {
         for (int step = 0; step < each.length(); step += Update.MAX_STEPS) {
             names.add(new IdentifiedWrite(
                     Optional.of(name),
-                    Optional.of(key),
+                    key.isEmpty() ? Optional.empty() : Optional.of(new Key(key)),
                     each.dot(step),
-                    Math.min(Update.MAX_STEPS, each.length() - step)));
+                    Math.min(Update.MAX_STEPS, each.length() - step),
+                    true));
         }
     }
 }

@@ -21,24 +21,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The ids of recent writes with their events, stored in the engine in the batch of the events. So a retry is recognised
  * after any restart.
  *
- * <p>Records belong to generations. A new one begins when the present one is {@value #GENERATION_MINUTES} minutes old;
- * then the one before the present is dropped as a range. So a record lasts for one to two of these times, or longer
- * when the process was restarted meanwhile, and what is looked up is looked up in two places.
+ * <p>Records belong to {@link IdGenerations}, each of which is dropped as a range. A record lasts for at least
+ * {@value #GENERATION_MINUTES} minutes.
  *
  * <p>One thread.
  */
 public final class WriteIdTable {
     public static final int GENERATION_MINUTES = 20;
 
-    private static final long GENERATION_NANOS = TimeUnit.MINUTES.toNanos(GENERATION_MINUTES);
-    private static final int FIRST_GENERATION = 1;
+    /** A generation is large when all replicas of a node together would have so many records in theirs. */
+    private static final int LARGE_RECORDS = 2_000_000;
+
     private static final int MOST_DUPLICATES = 10_000;
     private static final int MOST_RUNS = 200;
 
@@ -49,11 +48,16 @@ public final class WriteIdTable {
     private final Map<Key, Set<WriteId>> ofKey = new LinkedHashMap<>();
     private final Map<WriteId, Key> unsettled = new LinkedHashMap<>();
     private final List<WriteId> newDuplicates = new ArrayList<>();
-    private int generation;
-    private int epoch;
-    private boolean isEpochNew;
-    private long beganNanos = Long.MIN_VALUE;
-    private boolean turns;
+    private final IdGenerations generations;
+    private boolean areGenerationsChanged;
+    private boolean dropsGeneration;
+    private long presentRecords;
+    private volatile int largeRecords = LARGE_RECORDS;
+    private long periodBeganNanos;
+    /** Whether the engine has any record; null if that has to be looked up. */
+    private @Nullable Boolean hasRecords;
+    /** The own node, if the long keys of other nodes' writes are omitted; else 0. */
+    private int omittingNode;
     /** The name that was looked for in vain last: it is looked for again when its write is taken. */
     private @Nullable WriteId absent;
 
@@ -63,9 +67,7 @@ public final class WriteIdTable {
     public WriteIdTable(EngineKeys keys, Engine engine) {
         this.keys = keys;
         this.engine = engine;
-        byte[] known = engine.get(keys.generation());
-        this.generation = known == null ? FIRST_GENERATION : EngineKeys.generationOf(known);
-        this.epoch = known == null ? 1 : EngineKeys.epochOf(known);
+        this.generations = new IdGenerations(engine.get(keys.generation()));
         try (Cursor cursor = engine.scan(keys.duplicates(0), keys.duplicatesEnd())) {
             while (cursor.next() && duplicates.size() < MOST_DUPLICATES) {
                 addDuplicate(
@@ -87,8 +89,18 @@ public final class WriteIdTable {
      * additions counts no more.
      */
     public void distrustAdditions() {
-        epoch++;
-        isEpochNew = true;
+        generations.nextEpoch();
+        areGenerationsChanged = true;
+    }
+
+    /** The node has so many replicas. Any thread. */
+    public void shareMemory(int replicas) {
+        largeRecords = LARGE_RECORDS / replicas;
+    }
+
+    /** From now on only the writes that this node has taken keep a long key in their record; with 0, all do. */
+    public void keepLongKeysOf(int ownNode) {
+        omittingNode = ownNode;
     }
 
     /**
@@ -99,9 +111,9 @@ public final class WriteIdTable {
     public WriteRecord find(WriteId name) {
         WriteRecord record = staged.get(name);
         if (record == null && !Objects.equals(name, absent)) {
-            record = stored(keys.write(generation, name));
-            record =
-                    record == null && generation > FIRST_GENERATION ? stored(keys.write(generation - 1, name)) : record;
+            for (int each = generations.present(); record == null && each >= generations.oldest(); each--) {
+                record = stored(keys.write(each, name));
+            }
             absent = record == null ? name : absent;
         }
         return record == null ? WriteRecord.NONE : record;
@@ -141,16 +153,19 @@ public final class WriteIdTable {
         }
     }
 
-    /** An event of the write has been applied here, now or before. */
-    void learn(WriteId name, Dot dot, Key key) {
+    /** An event of the write has been applied here, now or before. The key is null if the sender has omitted it. */
+    void learn(WriteId name, Dot dot, @Nullable Key key) {
         WriteRecord known = toAmend(name);
         if (known.has(dot)) {
             return;
         }
-        WriteRecord more = known.with(dot).withKey(key.bytes());
+        WriteRecord more = known.with(dot).withKey(key == null ? known.key() : key.bytes());
         change(name, more);
-        if (more.tries().size() > 1 && !duplicates.containsKey(name) && duplicates.size() < MOST_DUPLICATES) {
-            addDuplicate(name, key, generation);
+        if (more.tries().size() > 1
+                && !more.key().isEmpty()
+                && !duplicates.containsKey(name)
+                && duplicates.size() < MOST_DUPLICATES) {
+            addDuplicate(name, new Key(more.key()), generations.present());
             newDuplicates.add(name);
         }
     }
@@ -168,7 +183,7 @@ public final class WriteIdTable {
 
     /** The own node has taken the write, whose events have been learnt. */
     public void took(WriteId name, List<Addition> additions) {
-        change(name, toAmend(name).withAdditions(additions, epoch));
+        change(name, toAmend(name).withAdditions(additions, generations.epoch()));
     }
 
     /** A share of a counter has gone without a newer one of its actor. */
@@ -202,7 +217,7 @@ public final class WriteIdTable {
 
     /** The own additions of a write that may be given back. */
     public List<Addition> additions(WriteRecord record) {
-        return record.epoch() == epoch ? record.additions() : List.of();
+        return record.epoch() == generations.epoch() ? record.additions() : List.of();
     }
 
     /** Another state of a record that is known. */
@@ -237,40 +252,56 @@ public final class WriteIdTable {
     }
 
     public boolean isEmpty() {
-        return staged.isEmpty() && !turns;
+        return staged.isEmpty() && !areGenerationsChanged;
     }
 
     /**
-     * Begins a new generation with the next batch when that is due. Called now and then, with nothing staged; whether
-     * one begins.
+     * Lets the records age, which the next batch stores. Called now and then, with nothing staged.
+     *
+     * @return true when a generation begins, but at most once in {@value #GENERATION_MINUTES} minutes of this process
      */
-    public boolean turnIfDue(long nowNanos) {
-        if (beganNanos == Long.MIN_VALUE) {
-            beganNanos = nowNanos;
-        }
-        if (nowNanos - beganNanos < GENERATION_NANOS) {
+    public boolean age(long nowNanos) {
+        int present = generations.present();
+        int oldest = generations.oldest();
+        areGenerationsChanged = generations.advance(nowNanos, presentRecords >= largeRecords, this::hasRecords);
+        dropsGeneration = generations.oldest() != oldest;
+        if (generations.present() == present) {
             return false;
         }
-        beganNanos = nowNanos;
-        try (Cursor cursor = engine.scan(keys.write(0), keys.duplicatesEnd())) {
-            turns = cursor.next();
-        } catch (DamagedDataException e) {
-            turns = true;
+        presentRecords = 0;
+        boolean endsPeriod = generations.ranNanos() - periodBeganNanos >= IdGenerations.KEEP_NANOS;
+        periodBeganNanos = endsPeriod ? generations.ranNanos() : periodBeganNanos;
+        return endsPeriod;
+    }
+
+    private boolean hasRecords() {
+        if (hasRecords == null) {
+            try (Cursor cursor = engine.scan(keys.write(0), keys.duplicatesEnd())) {
+                hasRecords = cursor.next();
+            } catch (DamagedDataException e) {
+                hasRecords = true;
+            }
         }
-        return turns;
+        return hasRecords;
     }
 
     public void addTo(Engine.Batch batch) {
-        if (turns) {
-            batch.deleteRange(keys.write(0), keys.write(generation));
-            batch.deleteRange(keys.duplicates(0), keys.duplicates(generation));
+        if (dropsGeneration) {
+            batch.deleteRange(keys.write(0), keys.write(generations.oldest()));
+            batch.deleteRange(keys.duplicates(0), keys.duplicates(generations.oldest()));
             forgetDuplicates();
-            generation++;
+            hasRecords = null;
         }
-        if (turns || isEpochNew) {
-            batch.put(keys.generation(), EngineKeys.encodeGeneration(generation, epoch));
+        if (areGenerationsChanged) {
+            batch.put(keys.generation(), generations.encode());
         }
-        staged.forEach((name, record) -> batch.put(keys.write(generation, name), record.encode()));
+        if (!staged.isEmpty()) {
+            hasRecords = true;
+            presentRecords += staged.size();
+        }
+        staged.forEach((name, record) -> batch.put(
+                keys.write(generations.present(), name),
+                (omittingNode == 0 ? record : record.storedAt(omittingNode)).encode()));
         for (WriteId name : newDuplicates) {
             Duplicate duplicate = duplicates.get(name);
             if (duplicate != null) {
@@ -282,7 +313,7 @@ public final class WriteIdTable {
     }
 
     private void forgetDuplicates() {
-        duplicates.values().removeIf(duplicate -> duplicate.generation < generation);
+        duplicates.values().removeIf(duplicate -> duplicate.generation < generations.oldest());
         unsettled.keySet().retainAll(duplicates.keySet());
         ofKey.values().forEach(names -> names.retainAll(duplicates.keySet()));
         ofKey.values().removeIf(Set::isEmpty);
@@ -292,7 +323,7 @@ public final class WriteIdTable {
     public void written() {
         staged.clear();
         newDuplicates.clear();
-        turns = false;
-        isEpochNew = false;
+        dropsGeneration = false;
+        areGenerationsChanged = false;
     }
 }

@@ -77,7 +77,7 @@ public final class WriteIds {
     /** What comes now are rows that were pulled, or the names that follow the rows of a full answer. */
     public void begin(PullMessage.Rows rows, DotSet clock) {
         for (IdentifiedWrite write : rows.names()) {
-            if (write.key().isEmpty()) {
+            if (!write.isWithoutRow()) {
                 write.dots()
                         .forEach(dot ->
                                 write.name().ifPresentOrElse(name -> names.put(dot, name), () -> unnamed.add(dot)));
@@ -105,7 +105,7 @@ public final class WriteIds {
                         >= clock.floorOf(write.first().actor().node())
                 && dots.stream().allMatch(clock::contains);
         if (isTaken && write.name().isPresent()) {
-            Key key = write.key().orElseThrow();
+            Key key = write.key().orElse(null);
             dots.forEach(dot -> writes.learn(write.name().get(), dot, key));
             unknown = unknown.minus(DotSet.of(dots));
         }

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * The record of a write with a request id at one replica.
  *
- * @param key of the write
+ * @param key of the write; empty if it is omitted, and in the record of a counter's reset
  * @param tries the events that the write got, a run for each actor that it was given to; more than one when tries were
  *     taken for different writes
  * @param additions what its own try added to counters and has not given back
@@ -29,6 +29,11 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
      * as unknown.
      */
     private static final int LAYOUT = 100;
+
+    private static final int SHORT_KEY_BYTES = 64;
+
+    /** Stands for the epoch in a record whose key is omitted, which has no additions. Format 4 can read that. */
+    private static final int KEY_OMITTED = Integer.MAX_VALUE;
 
     public WriteRecord {
         tries = List.copyOf(tries);
@@ -116,7 +121,24 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
     }
 
     WriteRecord withKey(Bytes newKey) {
-        return new WriteRecord(newKey, tries, additions, epoch);
+        return new WriteRecord(newKey, tries, additions, newKey.isEmpty() ? KEY_OMITTED : epoch);
+    }
+
+    /** False for the record of a counter's reset, which pulls do not pass on. */
+    boolean isOfRequest() {
+        return !key.isEmpty() || epoch == KEY_OMITTED;
+    }
+
+    /**
+     * The record as a node stores it. The key only serves to settle a second try that comes without its row. The node
+     * that took the first try can always do that, so the others omit a long key.
+     */
+    WriteRecord storedAt(int node) {
+        boolean omits = key.length() > SHORT_KEY_BYTES
+                && tries.size() == 1
+                && tries.getFirst().actor.node() != node
+                && additions.isEmpty();
+        return omits ? withKey(Bytes.EMPTY) : this;
     }
 
     byte[] encode() {
@@ -131,7 +153,7 @@ public record WriteRecord(Bytes key, List<Try> tries, List<Addition> additions, 
             writer.writeVarint(each.last - each.first);
             Encoding.writeDotSet(writer, each.past);
         }
-        if (!additions.isEmpty()) {
+        if (!additions.isEmpty() || epoch == KEY_OMITTED) {
             writer.writeVarint(epoch);
             for (Addition each : additions) {
                 writer.writeBytes(each.path());

@@ -27,7 +27,7 @@ import java.util.Optional;
  * 6                         mark of a replica that may lack acknowledged writes
  * 7                         id of the replica
  * 8  node                   promise about the earlier actors of a node
- * 9                         generation and epoch of what is remembered of writes
+ * 9                         generation, epoch and ages of what is remembered of writes
  * 10 generation, name       events of a write, as {@link WriteRecord} says
  * 11 generation, name       key of a write that got the events of several tries
  * 12                        events whose names are to be found out
@@ -143,18 +143,6 @@ public final class EngineKeys extends RebuildKeys {
 
     public byte[] generation() {
         return place(GENERATION, 0).array();
-    }
-
-    public static byte[] encodeGeneration(int generation, int epoch) {
-        return ByteBuffer.allocate(8).putInt(generation).putInt(epoch).array();
-    }
-
-    public static int epochOf(byte[] encoded) {
-        return ByteBuffer.wrap(encoded).getInt(4);
-    }
-
-    public static int generationOf(byte[] encoded) {
-        return ByteBuffer.wrap(encoded).getInt();
     }
 
     /** Where the writes of a generation begin. */
