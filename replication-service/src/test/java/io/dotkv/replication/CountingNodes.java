@@ -70,8 +70,8 @@ public final class CountingNodes {
      * @param writtenBytes of their keys and values
      * @param calls from one node to another
      */
-    record Cost(double reads, double entries, double writtenBytes, double calls, double allocatedBytes) {
-        Cost since(Cost earlier, int requests) {
+    public record Cost(double reads, double entries, double writtenBytes, double calls, double allocatedBytes) {
+        public Cost since(Cost earlier, int requests) {
             return new Cost(
                     (reads - earlier.reads) / requests,
                     (entries - earlier.entries) / requests,
@@ -137,7 +137,7 @@ public final class CountingNodes {
     }
 
     /** All so far. */
-    Cost cost() {
+    public Cost cost() {
         return new Cost((double) reads, (double) entries, (double) writtenBytes, (double) calls, (double)
                 (THREADS.getCurrentThreadAllocatedBytes() - allocatedInEngines));
     }

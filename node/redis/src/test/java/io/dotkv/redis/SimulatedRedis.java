@@ -72,6 +72,11 @@ public final class SimulatedRedis implements AutoCloseable {
         return client;
     }
 
+    /** What the nodes have done so far. */
+    public CountingNodes.Cost cost() {
+        return replicas.cost();
+    }
+
     /** Lets virtual time pass. */
     public void pass(Duration duration) {
         time.runFor(duration.toNanos());
