@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  */
 public abstract class RunningCoordination<E> extends Timers.Alarm {
     protected final RequestPorts port;
-    final Span span;
+    protected final Span span;
     private final Span parent = Span.current();
     private long heldBytes;
     private int open = 1;
@@ -47,7 +47,12 @@ public abstract class RunningCoordination<E> extends Timers.Alarm {
 
     /** Whether the answer of a replica may be held in memory, with so many bytes more. Under the lock. */
     protected final boolean hold(long moreBytes) {
-        if (!port.admission().grow(moreBytes, heldBytes)) {
+        return hold(moreBytes, 0);
+    }
+
+    /** The same for a request that was admitted with so many bytes. It always has room while it is alone. */
+    protected final boolean hold(long moreBytes, long admittedBytes) {
+        if (!port.admission().grow(moreBytes, heldBytes + admittedBytes)) {
             return false;
         }
         heldBytes += moreBytes;
