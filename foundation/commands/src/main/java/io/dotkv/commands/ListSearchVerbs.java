@@ -22,7 +22,7 @@ final class ListSearchVerbs {
             writer("lrem", 4, TRIMS, LIST.event("lrem"), ListSearchVerbs::remove),
             reader("lpos", -3, ListSearchVerbs::positions));
 
-    /** A search holds up all other keys of its shard. */
+    /** A search holds up all other keys of its partition. */
     private static final int MAX_SEARCHED = 1_000_000;
 
     /**

@@ -51,7 +51,8 @@ public final class ReplicaWrites {
                 ? CompletableFuture.completedFuture(Outcome.refused(state.withoutBoot()))
                 : this.<Replica>submit(
                                 found,
-                                (shard, call) -> shard.submitWrite(call.announcing(delta.key())),
+                                (shard, call) -> shard.submitWrite(call.announcing(delta.key())
+                                        .ofElements(delta.parts().size())),
                                 delta.weightBytes(),
                                 taken -> apply(taken, request))
                         .thenApply(outcome ->
@@ -65,6 +66,7 @@ public final class ReplicaWrites {
         if (refusal != null) {
             return Outcome.refused(refusal);
         }
+        found.shard().allowPauses(found.replica());
         // A write is confirmed here only when it is certain to be here; a repair repeats what is old.
         if (found.replica().replicatedWrites().applyWhole(delta, request.requestId()) < 0) {
             return Outcome.refused(found.state().retired());

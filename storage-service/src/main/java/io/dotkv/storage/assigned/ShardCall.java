@@ -1,12 +1,14 @@
 package io.dotkv.storage.assigned;
 
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Task;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ public final class ShardCall<T> implements Task {
     private final CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
     private @Nullable Outcome<T> result;
     private boolean needsSync = true;
+    private boolean isLong;
     private @Nullable Key announcedKey;
     private @Nullable CompletableFuture<Outcome<Boolean>> written;
 
@@ -100,6 +103,22 @@ public final class ShardCall<T> implements Task {
 
     public CompletableFuture<Outcome<T>> answer() {
         return answer;
+    }
+
+    /** The same for a change of so many element rows. */
+    ShardCall<T> ofElements(int count) {
+        isLong = count >= MANY_ELEMENTS;
+        return this;
+    }
+
+    @Override
+    public List<PartitionId> partitions() {
+        return replica == null ? List.of() : List.of(replica.partition());
+    }
+
+    @Override
+    public boolean isLong() {
+        return isLong;
     }
 
     @Override

@@ -77,6 +77,11 @@ public final class CommandRunner {
         this.maxValueBytes = maxValueBytes;
     }
 
+    /** Sets who is told of each element row that is read or staged. The listener must not use this replica. */
+    public void onStep(Runnable listener) {
+        ports.indexes().onStep(listener);
+    }
+
     public Latches latches() {
         return latches;
     }

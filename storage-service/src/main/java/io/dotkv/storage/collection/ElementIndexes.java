@@ -44,6 +44,8 @@ public final class ElementIndexes implements Staging.Listener {
     /** Those that the sweep has to look at. */
     private final Set<ElementIndex> due = new HashSet<>();
 
+    private Runnable onStep = () -> {};
+
     public ElementIndexes(RowWriter rows, Engine engine, EngineKeys places) {
         this.rows = rows;
         this.engine = engine;
@@ -53,6 +55,15 @@ public final class ElementIndexes implements Staging.Listener {
     /** Sets how much memory it may use to walk around removed elements. */
     public void limitGaps(long bytes) {
         gaps.limit(bytes);
+    }
+
+    void onStep(Runnable listener) {
+        onStep = listener;
+    }
+
+    /** An element row was read or staged. The shard may now work on other replicas. */
+    void step() {
+        onStep.run();
     }
 
     public boolean hasGaps() {
@@ -123,6 +134,7 @@ public final class ElementIndexes implements Staging.Listener {
         changed.add(index);
         mark(doubted, index, wasEmpty != (index.size() == 0));
         mark(due, index, (wasIdle || before == null) && (!index.isCounted() || index.sweptUpTo() != null));
+        step();
     }
 
     private void headsChanged(Key key, Kind kind, @Nullable Row before, Row after) {

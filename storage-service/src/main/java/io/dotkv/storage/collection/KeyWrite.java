@@ -126,6 +126,7 @@ final class KeyWrite {
     }
 
     private Part part(Kind kind, Bytes name) {
+        ports.indexes().step();
         return elements.computeIfAbsent(touch(kind).index.rowKey(Element.digestOf(name)), key -> {
             Row row = known.apply(key);
             return row == null ? read(key) : new Part(key, row, new RowEdit());

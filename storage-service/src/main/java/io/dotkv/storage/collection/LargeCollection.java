@@ -52,6 +52,7 @@ final class LargeCollection implements AutoCloseable {
 
     /** The live leaves in the row of an element. */
     List<Leaf> leaves(Bytes name) {
+        ports.indexes().step();
         Key key = index.rowKey(Element.digestOf(name));
         Row row = ports.row(key);
         knownBytes += key.bytes().length() + row.weightBytes();
@@ -78,6 +79,7 @@ final class LargeCollection implements AutoCloseable {
             @Override
             protected @Nullable Found computeNext() {
                 while (walk.hasNext()) {
+                    ports.indexes().step();
                     Overlay.Entry entry = walk.next();
                     Bytes digest =
                             isListed ? index.listedIn(entry) : index.keys().digestIn(ElementIndex.keyOf(entry));
@@ -99,6 +101,7 @@ final class LargeCollection implements AutoCloseable {
         }
         return Iterators.transform(
                 Iterators.filter(walk, entry -> hidden.isEmpty() || !hidden.contains(entry.value())), entry -> {
+                    ports.indexes().step();
                     Bytes order = index.order().orderOf(entry);
                     return new Found(order, () -> element(order, entry.value()));
                 });

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.types.Addition;
 import io.dotkv.kernel.types.ImpossibleChangeException;
 import io.dotkv.kernel.types.Update;
@@ -65,6 +66,11 @@ final class MutateTask implements Task {
         this.quarantine = quarantine;
         this.request = request;
         this.listener = listener;
+    }
+
+    @Override
+    public List<PartitionId> partitions() {
+        return List.of(replica.partition());
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.dotkv.storage.shard;
 
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +81,28 @@ final class OpenBatch {
         pending.written();
         clear();
         return !flushed.isEmpty();
+    }
+
+    /** The partitions of the batch and some others. */
+    Set<PartitionId> partitionsWith(List<PartitionId> others) {
+        Set<PartitionId> all = new HashSet<>(others);
+        changed.forEach(replica -> all.add(replica.partition()));
+        return all;
+    }
+
+    /** Is empty while batches of other replicas are made and written, and then has its changes again. */
+    void setAside(Runnable otherBatches) {
+        List<Replica> kept = List.copyOf(changed);
+        long keptBytes = bytes;
+        boolean hadDeferred = hasDeferred;
+        clear();
+        try {
+            pending.setAside(otherBatches);
+        } finally {
+            changed.addAll(kept);
+            bytes += keptBytes;
+            hasDeferred |= hadDeferred;
+        }
     }
 
     /** Nothing of the batch will be shown. */

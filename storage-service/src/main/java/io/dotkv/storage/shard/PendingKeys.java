@@ -17,7 +17,7 @@ final class PendingKeys {
     private static final int SLOT_BITS = 14;
 
     private final AtomicIntegerArray counts = new AtomicIntegerArray(1 << SLOT_BITS);
-    private final List<Key> staged = new ArrayList<>();
+    private List<Key> staged = new ArrayList<>();
 
     boolean mayContain(Key key) {
         return counts.get(slotOf(key)) != 0;
@@ -39,6 +39,17 @@ final class PendingKeys {
     void stage(@Nullable Key key) {
         if (key != null) {
             staged.add(key);
+        }
+    }
+
+    /** Keeps the keys of the present batch pending while other batches are written. */
+    void setAside(Runnable otherBatches) {
+        List<Key> kept = staged;
+        staged = new ArrayList<>();
+        try {
+            otherBatches.run();
+        } finally {
+            staged = kept;
         }
     }
 

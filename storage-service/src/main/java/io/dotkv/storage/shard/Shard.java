@@ -13,6 +13,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -35,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Shard {
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
-    private static final int BATCH_TASKS = 512;
     /** A small change of a large row holds the whole row; a batch ends when its rows have so many bytes. */
     static final long BATCH_BYTES = 8 << 20;
 
@@ -45,12 +45,10 @@ public final class Shard {
     private final HybridClock hybridClock;
     private final ShardMaintenance upkeep;
     private final TaskQueue queue;
-    /** Taken from the queue and not begun: what one batch leaves is for the next. */
-    private final List<Task> taken = new ArrayList<>(BATCH_TASKS);
-
+    private final Backlog backlog;
+    private final Yielding yielding;
     private final PendingKeys pending = new PendingKeys();
     private final OpenBatch batch;
-
     /** The tasks of the present batch. Each batch has a list of its own, since its tasks may be told elsewhere. */
     private List<Task> begun = List.of();
 
@@ -66,6 +64,8 @@ public final class Shard {
         this.hybridClock = new HybridClock(settings.maxClockAhead().toMillis());
         this.upkeep = new ShardMaintenance(clock);
         this.queue = new TaskQueue(settings);
+        this.backlog = new Backlog(queue);
+        this.yielding = new Yielding(clock, this::pause);
         this.batch = new OpenBatch(engine, settings.sync(), pending);
     }
 
@@ -174,7 +174,7 @@ public final class Shard {
 
     /** Whether a task waits. */
     public boolean hasWork() {
-        return !taken.isEmpty() || !queue.isEmpty();
+        return !backlog.isEmpty();
     }
 
     /** Whether a write of this key may wait here that readers do not see yet. Any thread. */
@@ -207,15 +207,15 @@ public final class Shard {
 
     /** Takes what waits and computes it; whether something was staged, which is then to be committed. */
     public boolean compute() {
-        if (taken.isEmpty()) {
-            queue.drainTo(taken, BATCH_TASKS);
-        }
+        return compute(backlog.next());
+    }
+
+    private boolean compute(Deque<Task> taken) {
         begun = new ArrayList<>(taken.size());
-        int next = 0;
         boolean staysOpen = true;
         try {
-            while (next < taken.size() && !batch.isFull()) {
-                Task task = taken.get(next++);
+            while (!taken.isEmpty() && !batch.isFull() && !holdsUpBegun(taken.getFirst())) {
+                Task task = taken.removeFirst();
                 stage(task);
                 staysOpen &= task.leavesBatchOpen();
             }
@@ -223,16 +223,51 @@ public final class Shard {
                 tellBegun(Task::staged);
             }
         } catch (RuntimeException | Error e) {
-            fail(e, taken.subList(next, taken.size()));
-            next = taken.size();
+            fail(e);
         }
-        taken.subList(0, next).clear();
         return !begun.isEmpty() || batch.isFull() || (batch.hasDeferred() && !staysOpen);
+    }
+
+    private boolean holdsUpBegun(Task next) {
+        return !begun.isEmpty() && next.isLong() && !begun.getFirst().isLong();
+    }
+
+    /** The running task begins a change or read of a replica, which may pause between elements. Tasks only. */
+    public void allowPauses(Replica replica) {
+        replica.commands().onStep(yielding::step);
+        yielding.allow();
+    }
+
+    /** In the middle of a task, runs and writes tasks of other partitions, which cannot see what it has staged. */
+    private void pause(Task running) {
+        if (!hasWork() || !driver.mayCommitHere() || running.partitions().isEmpty()) {
+            return;
+        }
+        Deque<Task> others = backlog.overtaking(batch.partitionsWith(running.partitions()));
+        List<Task> interrupted = begun;
+        try {
+            batch.setAside(() -> {
+                while (!others.isEmpty() && engineHealth.failure() == null) {
+                    if (compute(others)) {
+                        commit();
+                    }
+                }
+            });
+        } finally {
+            begun = interrupted;
+            tell(List.copyOf(others), Shard::stop);
+        }
+        String failure = engineHealth.failure();
+        if (failure != null) {
+            throw new EngineException(failure);
+        }
     }
 
     private void stage(Task task) {
         begun.add(task);
+        yielding.running(task);
         Replica replica = task.stage();
+        yielding.running(null);
         if (replica == null) {
             begun.removeLast();
             pending.remove(task.announcedKey());
@@ -247,8 +282,7 @@ public final class Shard {
         try {
             batch.write(isAnyBegun(Task::needsSync));
         } catch (RuntimeException | Error e) {
-            fail(e, taken);
-            taken.clear();
+            fail(e);
             return;
         }
         tellBegun(Task::durable);
@@ -258,12 +292,12 @@ public final class Shard {
     }
 
     /** Ends the tasks of a round that failed: those that were begun, and those that were not. */
-    private void fail(Throwable e, List<Task> notBegun) {
+    private void fail(Throwable e) {
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
         batch.fail();
         tellBegun(task -> task.failed(String.valueOf(failure.getMessage())));
-        tell(notBegun, Shard::stop);
+        tell(backlog.clear(), Shard::stop);
         begun = List.of();
     }
 
@@ -354,8 +388,7 @@ public final class Shard {
 
     private void end() {
         finished = true;
-        tell(taken, Shard::stop);
-        taken.clear();
+        tell(backlog.clear(), Shard::stop);
         abandonQueue();
     }
 

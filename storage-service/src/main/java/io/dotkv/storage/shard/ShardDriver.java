@@ -19,6 +19,11 @@ public interface ShardDriver {
         news.run();
     }
 
+    /** Whether the thread that computes a task may also write a batch. */
+    default boolean mayCommitHere() {
+        return true;
+    }
+
     /** The shard is stopping: lets it finish what is queued, and waits for that as long as is reasonable. */
     void stop();
 }

@@ -1,8 +1,10 @@
 package io.dotkv.storage.shard;
 
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * another thread, so it uses of the replica only what any thread may.
  */
 public interface Task {
+    /** From so many elements on, work is long. */
+    int MANY_ELEMENTS = 256;
+
     /** About how much memory the task holds while it waits. */
     long sizeBytes();
 
@@ -37,6 +42,21 @@ public interface Task {
 
     /** Whether changes that were {@linkplain Shard#defer deferred} may stay unwritten after this task. */
     default boolean leavesBatchOpen() {
+        return false;
+    }
+
+    /** All partitions that the task uses. Empty if they are not known: then no task overtakes it. */
+    default List<PartitionId> partitions() {
+        return List.of();
+    }
+
+    /** Whether the task may be written before earlier tasks of other partitions. */
+    default boolean mayOvertake() {
+        return true;
+    }
+
+    /** Whether the task is known to work on many elements. */
+    default boolean isLong() {
         return false;
     }
 

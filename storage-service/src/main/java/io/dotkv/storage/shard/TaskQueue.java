@@ -1,6 +1,6 @@
 package io.dotkv.storage.shard;
 
-import java.util.List;
+import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,8 +35,8 @@ final class TaskQueue {
         return tasks.add(task);
     }
 
-    /** Moves the oldest tasks to a list, up to so many. */
-    void drainTo(List<Task> taken, int most) {
+    /** Moves the oldest tasks to a collection, up to so many. */
+    void drainTo(Collection<Task> taken, int most) {
         int moved = 0;
         long movedBytes = 0;
         for (Task task; moved < most && (task = tasks.poll()) != null; moved++) {

@@ -1,9 +1,11 @@
 package io.dotkv.storage.shard;
 
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.trace.Span;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.replica.Replica;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The task of a sampled request. It records the time in the queue, of computing its batch, and of writing it. */
@@ -28,6 +30,21 @@ final class TracedTask implements Task {
     private void begin(String name) {
         phase.end();
         phase = parent.child(name);
+    }
+
+    @Override
+    public List<PartitionId> partitions() {
+        return task.partitions();
+    }
+
+    @Override
+    public boolean mayOvertake() {
+        return task.mayOvertake();
+    }
+
+    @Override
+    public boolean isLong() {
+        return task.isLong();
     }
 
     @Override

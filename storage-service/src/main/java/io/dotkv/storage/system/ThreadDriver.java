@@ -76,6 +76,11 @@ public final class ThreadDriver implements ShardDriver {
     }
 
     @Override
+    public boolean mayCommitHere() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    @Override
     public void deliver(Runnable news) {
         runOn(loop, news);
     }

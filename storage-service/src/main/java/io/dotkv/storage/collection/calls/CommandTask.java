@@ -8,6 +8,7 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -69,6 +70,29 @@ final class CommandTask implements Task {
 
     CompletionStage<Outcome<List<Execution>>> answer() {
         return answer;
+    }
+
+    @Override
+    public List<PartitionId> partitions() {
+        return request.commands().stream()
+                .map(command -> first.state().partitionOf(command.key()))
+                .toList();
+    }
+
+    /** Earlier writes of the holder may be deferred, and must not become durable after these. */
+    @Override
+    public boolean mayOvertake() {
+        return request.holder() == 0 && !request.mode().isDeferred();
+    }
+
+    @Override
+    public boolean isLong() {
+        for (Command command : request.commands()) {
+            if (command.arguments().size() >= MANY_ELEMENTS) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -236,6 +260,7 @@ final class CommandTask implements Task {
             return earlier;
         }
         long wallMillis = shard.clock().wallMillis();
+        shard.allowPauses(replica);
         Execution execution = runner.run(
                 command,
                 new CommandRunner.Attempt(
