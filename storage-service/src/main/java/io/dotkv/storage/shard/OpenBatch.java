@@ -4,7 +4,6 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +84,7 @@ final class OpenBatch {
 
     /** The partitions of the batch and some others. */
     Set<PartitionId> partitionsWith(List<PartitionId> others) {
-        Set<PartitionId> all = new HashSet<>(others);
+        Set<PartitionId> all = new LinkedHashSet<>(others);
         changed.forEach(replica -> all.add(replica.partition()));
         return all;
     }
