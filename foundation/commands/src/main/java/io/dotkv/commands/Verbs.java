@@ -81,11 +81,8 @@ public final class Verbs {
     }
 
     // The verbs of which other modules make commands.
-    public static final Verb DESCRIBE = named(".describe");
-    public static final Verb LOAD = named(".load");
-    public static final Verb PAGE = named(".page");
-    public static final Verb POP = named(".pop");
     public static final Verb DEL = named("del");
+    public static final Verb DESCRIBE = named(".describe");
     public static final Verb EXISTS = named("exists");
     public static final Verb GET = named("get");
     public static final Verb HDEL = named("hdel");
@@ -94,9 +91,16 @@ public final class Verbs {
     public static final Verb HMGET = named("hmget");
     public static final Verb HSET = named("hset");
     public static final Verb INCRBY = named("incrby");
+    public static final Verb LINDEX = named("lindex");
+    public static final Verb LLEN = named("llen");
+    public static final Verb LOAD = named(".load");
+    public static final Verb LPOP = named("lpop");
     public static final Verb LPUSH = named("lpush");
+    public static final Verb PAGE = named(".page");
     public static final Verb PERSIST = named("persist");
     public static final Verb PEXPIREAT = named("pexpireat");
+    public static final Verb POP = named(".pop");
+    public static final Verb RPOP = named("rpop");
     public static final Verb RPUSH = named("rpush");
     public static final Verb SADD = named("sadd");
     public static final Verb SET = named("set");
@@ -104,8 +108,11 @@ public final class Verbs {
     public static final Verb SMISMEMBER = named("smismember");
     public static final Verb SREM = named("srem");
     public static final Verb ZADD = named("zadd");
+    public static final Verb ZCARD = named("zcard");
     public static final Verb ZINCRBY = named("zincrby");
     public static final Verb ZMSCORE = named("zmscore");
+    public static final Verb ZPOPMAX = named("zpopmax");
+    public static final Verb ZPOPMIN = named("zpopmin");
     public static final Verb ZRANGE = named("zrange");
     public static final Verb ZRANK = named("zrank");
     public static final Verb ZREM = named("zrem");

@@ -6,6 +6,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -27,15 +28,16 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
 
     private static final int MAX_SOURCES = 1_024;
 
+    @SuppressWarnings("ImmutableEnumChecker")
     enum End {
-        LEFT("lpop"),
-        RIGHT("rpop"),
-        MIN("zpopmin"),
-        MAX("zpopmax");
+        LEFT(Verbs.LPOP),
+        RIGHT(Verbs.RPOP),
+        MIN(Verbs.ZPOPMIN),
+        MAX(Verbs.ZPOPMAX);
 
-        final String pop;
+        final Verb pop;
 
-        End(String pop) {
+        End(Verb pop) {
             this.pop = pop;
         }
 
@@ -44,8 +46,8 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
         }
 
         /** Of a list. */
-        String push() {
-            return this == LEFT ? "lpush" : "rpush";
+        Verb push() {
+            return this == LEFT ? Verbs.LPUSH : Verbs.RPUSH;
         }
 
         static End named(Bytes word, boolean isOfList) {
@@ -81,8 +83,8 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     }
 
     @Override
-    public String sizeVerb() {
-        return end.isOfList() ? "llen" : "zcard";
+    public Verb sizeVerb() {
+        return end.isOfList() ? Verbs.LLEN : Verbs.ZCARD;
     }
 
     @Override
@@ -118,9 +120,9 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
         List<Bytes> taken = words.subList(1, words.size()).reversed();
         return Lists.partition(taken, 4_096).stream()
                 .map(some -> end.isOfList()
-                        ? new Command(Verbs.named(end.push()), source, List.copyOf(some))
+                        ? new Command(end.push(), source, List.copyOf(some))
                         : new Command(
-                                Verbs.named("zadd"),
+                                Verbs.ZADD,
                                 source,
                                 Stream.concat(Stream.of(Bytes.utf8("nx")), some.stream())
                                         .toList()))

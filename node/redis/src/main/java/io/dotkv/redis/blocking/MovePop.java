@@ -3,6 +3,8 @@ package io.dotkv.redis.blocking;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
+import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.blocking.EndPop.End;
@@ -35,8 +37,8 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
     }
 
     @Override
-    public String sizeVerb() {
-        return "llen";
+    public Verb sizeVerb() {
+        return Verbs.LLEN;
     }
 
     @Override
@@ -49,7 +51,7 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
         return session.caller()
                 .require(Access.Role.READ_WRITE, List.of(source.bytes()))
                 .thenCompose(_ ->
-                        keyspace.require(Command.of("lindex", source, Argument.of(from == End.LEFT ? 0 : -1))))
+                        keyspace.require(Command.of(Verbs.LINDEX, source, Argument.of(from == End.LEFT ? 0 : -1))))
                 .thenCompose(seen -> seen instanceof Reply.Bulk(Bytes element)
                         ? move(element, keyspace).thenApply(_ -> seen)
                         : CompletableFuture.completedFuture(Reply.NIL));

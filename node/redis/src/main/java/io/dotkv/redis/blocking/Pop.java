@@ -2,6 +2,7 @@ package io.dotkv.redis.blocking;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
@@ -16,7 +17,7 @@ sealed interface Pop permits EndPop, MovePop {
     List<Key> sources();
 
     /** The verb that counts the elements of a source. */
-    String sizeVerb();
+    Verb sizeVerb();
 
     /** What a program uses that takes from these sources. */
     Scope scopeOf(List<Key> sources);

@@ -75,7 +75,8 @@ public final class ScriptCommands {
     private CompletionStage<Reply> run(LuaScript script, Session session, Request request, Keyspace keyspace) {
         List<Bytes> words = request.words();
         int firstArgument = 3 + keyCount(words);
-        boolean isReadOnly = script.isReadOnly() || request.name().endsWith("_ro");
+        CommandSpec own = session.commands().find(words.getFirst());
+        boolean isReadOnly = script.isReadOnly() || (own != null && own.has(Flag.READONLY));
         return interpret(
                 session,
                 script,
