@@ -26,8 +26,10 @@ const UNWANTED = [
 ];
 
 export function launch() {
+  // The headless shell renders pages with the same engine, and spends no time on windows and profiles.
+  const find = "command -v chromium-headless-shell || command -v chromium";
   return chromium.launch({
-    executablePath: execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim(),
+    executablePath: execFileSync("sh", ["-c", find], { encoding: "utf8" }).trim(),
     args: [
       "--disable-background-networking",
       "--disable-component-update",
