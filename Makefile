@@ -6,7 +6,9 @@ SHELL := /bin/bash
 export DOTKV_CONTEXT := none
 
 JDK := $(shell .mvn/find-jdk)
-MVN := JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow $(MAVEN_OPTS)" mvn -B -ntp
+# The serial collector takes the least CPU time. Java refuses a second choice, so it yields to that of the caller.
+COLLECTOR := $(if $(filter -XX:+Use%GC,$(MAVEN_OPTS) $(JAVA_TOOL_OPTIONS) $(JDK_JAVA_OPTIONS)),,-XX:+UseSerialGC)
+MVN := JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow $(COLLECTOR) $(MAVEN_OPTS)" mvn -B -ntp
 
 .PHONY: help
 help: ## list the targets
@@ -108,7 +110,7 @@ test: jdk $(DISTRIBUTION) $(if $(TAG)$(TESTS),,release) ## run the tests: all bu
 .PHONY: soak
 soak: jdk $(DISTRIBUTION) ## run all tests in their long forms, one at a time, and simulations for an hour; this takes hours
 	@touch .test-started
-	$(MVN) test $(BUILT) -DforkCount=1 -Djunit.jupiter.execution.parallel.enabled=false -Ddotkv.figures=full \
+	$(MVN) test $(BUILT) -Djunit.jupiter.execution.parallel.enabled=false -Ddotkv.figures=full \
 	  -Ddotkv.seeds=10 -Ddotkv.simulation.seconds=3600 -Ddotkv.memory.seconds=600 -Ddotkv.fuzz.seconds=120
 	@$(MAKE) -s times
 	$(MAKE) lint

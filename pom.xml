@@ -64,8 +64,10 @@
     <!-- The inlining of the start script. -->
     <optimizing.compiler>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</optimizing.compiler>
     <test.compiler>${optimizing.compiler}</test.compiler>
-    <!-- Most tests use one thread. -->
-    <forkCount>2</forkCount>
+    <!-- Room from the start: each growth of the heap, the classes or the compiled code costs a full collection. -->
+    <test.memory>-Xms768m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.memory>
+    <!-- For each TLS context, Netty encrypts the key into a key store in memory, and decrypts it again. -->
+    <test.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.keys>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
     <grpc.version>1.85.1</grpc.version>
@@ -550,7 +552,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>${jvm.flags} -XX:+UseSerialGC ${test.compiler} -ea -Xmx${test.heap}</argLine>
+          <argLine>${jvm.flags} -XX:+UseSerialGC ${test.compiler} ${test.memory} ${test.keys} -ea -Xmx${test.heap}</argLine>
           <!-- Processes that tests start never go to the cluster of somebody's current context. -->
           <environmentVariables>
             <DOTKV_CONTEXT>none</DOTKV_CONTEXT>
@@ -640,6 +642,10 @@
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution>

@@ -10,9 +10,8 @@
   <description>Whole clusters in one thread on virtual time, with faults</description>
 
   <properties>
-    <!-- Simulations need optimized code. One Java compiles it once, on the other core. -->
+    <!-- Simulations need optimized code. -->
     <test.compiler>${optimizing.compiler}</test.compiler>
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

@@ -9,11 +9,6 @@
   <artifactId>system-tests</artifactId>
   <description>Tests of the packaged program, with real processes</description>
 
-  <properties>
-    <!-- Classes run side by side within it: see junit-platform.properties. -->
-    <forkCount>1</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.dotkv</groupId>

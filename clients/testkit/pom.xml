@@ -14,7 +14,6 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

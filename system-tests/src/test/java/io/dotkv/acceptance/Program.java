@@ -84,7 +84,7 @@ final class Program {
         process.environment().put("JAVA_HOME", System.getProperty("java.home"));
         if (!SOAK) {
             // The process ends before optimized code would pay off.
-            process.environment().put("DOTKV_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+            process.environment().put("DOTKV_JAVA_OPTS", optionsForShortRuns());
         }
         Integer cores = Integer.getInteger("dotkv.cores");
         if (cores != null) {
@@ -95,6 +95,14 @@ final class Program {
                     .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                     .redirectInput(new File("/dev/null"))
                     .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String optionsForShortRuns() {
+        try {
+            return Files.readString(Path.of("node.options")).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
