@@ -1,12 +1,8 @@
 package io.dotkv.peers;
 
-import java.util.LongSummaryStatistics;
-import java.util.concurrent.atomic.LongAdder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.classfile.AccessFlags;
 import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
@@ -23,10 +19,13 @@ import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+
 /**
  * A Java agent that counts how often DotKV's classes take shared locks, and how often a task is handed to another event
  * loop. It counts while the file of its argument exists, and then writes the counts to that name with its process id.
@@ -46,7 +45,9 @@ public final class LockCounter implements ClassFileTransformer {
     private record TakenLock(String owner, int identity) {}
 
     private record Uses(long count, Thread first, boolean isShared) {
-        Uses plus(Uses other) { return new Uses(count + 1, first, isShared || first != other.first); }
+        Uses plus(Uses other) {
+            return new Uses(count + 1, first, isShared || first != other.first);
+        }
     }
 
     private LockCounter() {}
@@ -57,7 +58,9 @@ public final class LockCounter implements ClassFileTransformer {
             while (true) {
                 boolean wasCounting = isCounting;
                 isCounting = Files.exists(Path.of(signal));
-                if (wasCounting && !isCounting) { report(Path.of(signal + "." + ProcessHandle.current().pid())); }
+                if (wasCounting && !isCounting) {
+                    report(Path.of(signal + "." + ProcessHandle.current().pid()));
+                }
                 LockSupport.parkNanos(100_000_000);
             }
         });
@@ -65,35 +68,54 @@ public final class LockCounter implements ClassFileTransformer {
 
     public static void taken(Object lock, String owner) {
         if (isCounting) {
-            USES.merge(new TakenLock(owner, System.identityHashCode(lock)), new Uses(1, Thread.currentThread(), false), Uses::plus);
+            USES.merge(
+                    new TakenLock(owner, System.identityHashCode(lock)),
+                    new Uses(1, Thread.currentThread(), false),
+                    Uses::plus);
         }
     }
 
     public static void submitted(boolean isByOwnLoop) {
-        if (isCounting && !isByOwnLoop) { HAND_OVERS.increment(); }
+        if (isCounting && !isByOwnLoop) {
+            HAND_OVERS.increment();
+        }
     }
 
     private static void report(Path file) {
         Map<String, LongSummaryStatistics> byOwner = new TreeMap<>();
         USES.forEach((lock, uses) -> {
             if (uses.isShared && uses.count >= SHARED_USES) {
-                byOwner.computeIfAbsent(lock.owner, _ -> new LongSummaryStatistics()).accept(uses.count);
+                byOwner.computeIfAbsent(lock.owner, _ -> new LongSummaryStatistics())
+                        .accept(uses.count);
             }
         });
         USES.clear();
         StringBuilder text = new StringBuilder(HAND_OVERS.sumThenReset() + " hand-overs to an event loop\n");
-        byOwner.forEach((owner, locks) -> text.append("%d %s in %s%n".formatted(locks.getSum(), locks.getCount() == 1 ? "the one lock" : "one of " + locks.getCount() + " locks", owner)));
-        try { Files.writeString(file, text); } catch (IOException e) { throw new UncheckedIOException(e); }
+        byOwner.forEach((owner, locks) -> text.append("%d %s in %s%n"
+                .formatted(
+                        locks.getSum(),
+                        locks.getCount() == 1 ? "the one lock" : "one of " + locks.getCount() + " locks",
+                        owner)));
+        try {
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
-    public byte[] transform(ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] bytes) {
-        if (!name.equals(LOOP) && (!name.startsWith("io/dotkv/") || name.matches(".*/(peers|v1)/.*"))) { return null; }
+    public byte[] transform(
+            ClassLoader loader, String name, Class<?> redefined, ProtectionDomain domain, byte[] bytes) {
+        if (!name.equals(LOOP) && (!name.startsWith("io/dotkv/") || name.matches(".*/(peers|v1)/.*"))) {
+            return null;
+        }
         ClassFile files = ClassFile.of();
         return files.transformClass(files.parse(bytes), (builder, element) -> {
             if (element instanceof MethodModel method) {
                 builder.transformMethod(method, MethodTransform.transformingCode(new Counting(name, method)));
-            } else { builder.with(element); }
+            } else {
+                builder.with(element);
+            }
         });
     }
 
@@ -101,8 +123,10 @@ public final class LockCounter implements ClassFileTransformer {
         @Override
         public void atStart(CodeBuilder code) {
             if (owner.equals(LOOP) && method.methodName().equalsString("addTask")) {
-                code.aload(0).invokevirtual(ClassDesc.ofInternalName(LOOP), "inEventLoop", MethodTypeDesc.ofDescriptor("()Z"))
-                    .invokestatic(SELF, "submitted", MethodTypeDesc.ofDescriptor("(Z)V"));
+                code.aload(0)
+                        .invokevirtual(
+                                ClassDesc.ofInternalName(LOOP), "inEventLoop", MethodTypeDesc.ofDescriptor("()Z"))
+                        .invokestatic(SELF, "submitted", MethodTypeDesc.ofDescriptor("(Z)V"));
             } else if (method.flags().has(AccessFlag.SYNCHRONIZED)) {
                 count(method.flags().has(AccessFlag.STATIC) ? code.ldc(owner) : code.aload(0));
             }
@@ -111,8 +135,10 @@ public final class LockCounter implements ClassFileTransformer {
         @Override
         public void accept(CodeBuilder code, CodeElement element) {
             if ((element instanceof MonitorInstruction monitor && monitor.opcode() == Opcode.MONITORENTER)
-                || (element instanceof InvokeInstruction call && call.owner().asInternalName().startsWith("java/util/concurrent/locks/")
-                    && call.name().stringValue().matches("lock|tryLock") && call.typeSymbol().parameterCount() == 0)) {
+                    || (element instanceof InvokeInstruction call
+                            && call.owner().asInternalName().startsWith("java/util/concurrent/locks/")
+                            && call.name().stringValue().matches("lock|tryLock")
+                            && call.typeSymbol().parameterCount() == 0)) {
                 count(code.dup());
             }
             code.with(element);
