@@ -16,10 +16,10 @@ public final class ProcessPauses {
     /** For so long a connection is accepted that others began during the pause. */
     private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private long beatNanos;
+    private volatile long beatNanos;
     private long endedNanos;
     private long lastedNanos;
-    private long count;
+    private volatile long count;
 
     public ProcessPauses(long nowNanos) {
         beatNanos = nowNanos;
@@ -32,7 +32,14 @@ public final class ProcessPauses {
         return count;
     }
 
-    synchronized long look(long nowNanos) {
+    /**
+     * Every event loop asks for every message, so it takes no lock without a pause. A pause is counted before its beat.
+     */
+    long look(long nowNanos) {
+        return nowNanos - beatNanos > GAP_NANOS ? notePause(nowNanos) : count;
+    }
+
+    private synchronized long notePause(long nowNanos) {
         long gap = nowNanos - beatNanos;
         if (gap > GAP_NANOS) {
             count++;
