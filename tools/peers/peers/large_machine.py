@@ -130,7 +130,9 @@ def sharing(options: argparse.Namespace, work: Path) -> int:
 
         def bench(workload: str, requests: int) -> None:
             words = command(nodes, "bench", f"--workload={workload}", f"--operations={requests // options.clients}")
-            words += ["--keys=uniform", "--key-count=20000", "--no-preload", "--warmup=0", "--seconds=600"]
+            words += ["--keys=uniform", "--no-preload", "--warmup=0", "--seconds=600"]
+            # So few keys that the puts write them all: a get that finds nothing counts as a failure.
+            words += [f"--key-count={options.requests // 40}"]
             brief = os.environ | {"DOTKV_JAVA_OPTS": "-XX:TieredStopAtLevel=1"}
             clients = [subprocess.Popen(words, stdout=subprocess.DEVNULL, env=brief) for _ in range(options.clients)]
             codes = [client.wait() for client in clients]
