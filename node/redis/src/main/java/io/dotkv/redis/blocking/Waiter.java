@@ -127,7 +127,7 @@ final class Waiter {
                                 && !session.isClosed()
                                 && isTurn.test(elements)
                         ? run(pop.scopeOf(List.of(key)), keyspace -> pop.takeFrom(session, key, keyspace))
-                                .thenCompose(reply -> ended(reply, caused))
+                                .thenCompose(reply -> ended(reply, elements == 1, caused))
                         : looked(size));
     }
 
@@ -141,7 +141,8 @@ final class Waiter {
         return CompletableFuture.completedFuture(true);
     }
 
-    private CompletionStage<Boolean> ended(Reply reply, Consumer<CompletionStage<?>> caused) {
+    /** After the last element the next waiter need not look, since a further element causes a further round. */
+    private CompletionStage<Boolean> ended(Reply reply, boolean wasLast, Consumer<CompletionStage<?>> caused) {
         if (reply instanceof Reply.Nil || Errors.hasCode(reply, Errors.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(false);
         }
@@ -149,7 +150,7 @@ final class Waiter {
         if (served != null) {
             caused.accept(served);
         }
-        return deliver(reply).thenApply(_ -> true);
+        return deliver(reply).thenApply(_ -> !wasLast || reply instanceof Reply.Failed || session.isClosed());
     }
 
     private CompletionStage<Void> deliver(Reply reply) {
