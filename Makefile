@@ -225,10 +225,14 @@ ON_LINUX := $(filter linux-%,$(PLATFORM))
 target/COMMIT: jdk
 	@mkdir -p target; packaging/commit | cmp -s - $@ || packaging/commit >$@
 
+# An archive without profiles must not pass for one with them.
+target/PROFILES: jdk
+	@mkdir -p target; echo "$(PROFILES)" | cmp -s - $@ || echo "$(PROFILES)" >$@
+
 .PHONY: dist
-dist: $(ARCHIVE) ## build an archive for this platform that needs no Java, into target/dist
+dist: $(ARCHIVE) ## build an archive for this platform that needs no Java, into target/dist; PROFILES=no skips the long training
 	@echo "built: $(ARCHIVE)"
-$(ARCHIVE): target/COMMIT $(SBOM) packaging/make-archive $(wildcard packaging/licenses/*)
+$(ARCHIVE): target/COMMIT target/PROFILES $(SBOM) packaging/make-archive $(wildcard packaging/licenses/*)
 	@rm -rf target/dist
 	@JAVA_HOME="$(JDK)" packaging/make-archive $(HOME_OF_PROGRAM) $@
 

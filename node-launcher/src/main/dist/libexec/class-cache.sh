@@ -52,26 +52,33 @@ use_class_cache() {
   fi
 }
 
-# train: runs nodes in a temporary folder, and commands against them. The caller's variables would give them real seeds
-# or certificates.
-# The cache gets no machine code, which would be for this processor only, and no record of what was compiled:
-# a node would compile those methods as this short run did, without optimizing them.
+# train nodes|profiles: runs nodes in a temporary folder, and commands against them. The caller's variables would give
+# them real seeds or certificates.
+# The cache gets no machine code, which would be for this processor only. A node compiles a method as the training did,
+# so only the training for profiles, which optimizes, records what it compiles. Its low thresholds shorten it.
 train() {
-  local folder training=("${dotkv_java[@]}" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions
-    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:-AOTRecordTraining -cp "$home/lib/cached.jar:$class_path")
+  local folder status training=("${dotkv_java[@]}" -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions
+    -XX:-AOTAdapterCaching -XX:-AOTStubCaching -cp "$home/lib/cached.jar:$class_path") nodes=(-XX:-AOTRecordTraining)
+  [ "$1" = nodes ] || nodes=(-XX:TieredStopAtLevel=4 -XX:CompileThresholdScaling=0.5 -Xmx768m -Xmn128m)
   folder=$(mktemp -d) || return
   unset "${!DOTKV_@}"
-  DOTKV_CONTEXT=none "${training[@]}" "-XX:AOTCacheOutput=$cache" -Dio.netty.transport.noNative=false \
-    io.dotkv.launcher.ClassCacheTraining nodes "$folder" \
-    "${training[@]}" "-XX:AOTCacheOutput=$home/lib/commands.aot" io.dotkv.launcher.ClassCacheTraining commands
+  DOTKV_CONTEXT=none "${training[@]}" "${nodes[@]}" "-XX:AOTCacheOutput=$cache" -Dio.netty.transport.noNative=false \
+    -Dio.netty.leakDetection.level=disabled io.dotkv.launcher.ClassCacheTraining "$1" "$folder" \
+    "${training[@]}" -XX:-AOTRecordTraining "-XX:AOTCacheOutput=$home/lib/commands.aot" \
+    io.dotkv.launcher.ClassCacheTraining commands
+  status=$?
   rm -rf "$folder"
+  # Some classes are better than none, but the profiles of a broken run would mislead.
+  [ "$status" = 0 ] || [ "$1" = nodes ] || rm -f "$cache"
 }
 
+# make_class_cache [--profiles]
 make_class_cache() {
-  local cache=$home/lib/dotkv.aot now said
+  local cache=$home/lib/dotkv.aot now said kind=nodes
+  [ "${1:-}" != --profiles ] || kind=profiles
   rm -f "$cache" "$cache.txt" "$home/lib/commands.aot" "$home/lib/cached.jar" &&
     said=$("${dotkv_java[@]}" -cp "$class_path" io.dotkv.launcher.CacheableJar "$home/lib/cached.jar" 2>&1) &&
-    now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" && said=$(train 2>&1)
+    now=$(date -u +%Y%m%d%H%M.%S) && set_time_of_jars "$now" && said=$(train $kind 2>&1)
   if ! [ -s "$cache" ] || [ -e "$cache.txt" ]; then
     echo "dotkv: $cache could not be made. May this user write there? ${said:-}" >&2
     return 7

@@ -6,15 +6,19 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The runs from which Java learns the classes for its caches. {@code dotkv --make-class-cache} starts them.
+ * The runs from which Java learns the classes and the profiles of methods for its caches.
+ * {@code dotkv --make-class-cache} starts them.
  *
  * <p>With {@code nodes FOLDER PROGRAM…}, two nodes form a cluster on loopback, and the program runs with their
- * endpoints as its last argument. With {@code commands ENDPOINTS}, the most common commands run.
+ * endpoints as its last argument. With {@code profiles} in place of {@code nodes}, a cluster of three nodes and a
+ * single node also get enough requests for Java to optimize their code. With {@code commands ENDPOINTS}, the most
+ * common commands run.
  */
 public final class ClassCacheTraining {
     private static final long FORMING_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -26,34 +30,89 @@ public final class ClassCacheTraining {
             "delete key",
             "cluster status");
 
+    /** Counts and not times, so that a slow machine learns as much as a fast one. */
+    private static final List<String> BENCHMARKS = List.of(
+            "--path unary --operations 6000 --value-size 100", "--path stream --operations 30000 --value-size 1024");
+
+    private static final int REDIS_ROUNDS = 100;
+
     private ClassCacheTraining() {}
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) {
         OneLog.install();
-        if (arguments[0].equals("nodes")) {
-            runNodes(Path.of(arguments[1]), List.of(arguments).subList(2, arguments.length));
-        } else {
-            runCommands("--endpoint=" + arguments[1]);
+        try {
+            if (arguments[0].equals("commands")) {
+                runCommands("--endpoint=" + arguments[1]);
+            } else {
+                List<String> program = List.of(arguments).subList(2, arguments.length);
+                runNodes(Path.of(arguments[1]), program, arguments[0].equals("profiles"));
+            }
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            System.err.println("the training has failed: " + e);
+            System.exit(1);
         }
         System.exit(0);
     }
 
-    private static void runNodes(Path folder, List<String> program) throws IOException, InterruptedException {
-        List<String> addresses = freeAddresses();
-        String all = String.join(",", addresses);
-        for (int index = 0; index < addresses.size(); index++) {
-            String node = "node --expect 2 --partitions 2 --listen " + addresses.get(index) + " --seeds " + all;
+    private record TrainedCluster(String endpoints, List<String> redis) {}
+
+    private static void runNodes(Path folder, List<String> program, boolean withProfiles)
+            throws IOException, InterruptedException {
+        if (!withProfiles) {
+            TrainedCluster cluster = start(folder, freeAddresses(4), 2);
+            await(new ProcessBuilder(with(program, cluster.endpoints())));
+            RedisTraining.run(cluster.redis(), 1, 2);
+            return;
+        }
+        List<String> addresses = freeAddresses(8);
+        TrainedCluster three = start(folder.resolve("three"), addresses.subList(0, 6), 16);
+        TrainedCluster one = start(folder.resolve("one"), addresses.subList(6, 8), 16);
+        await(new ProcessBuilder(with(program, three.endpoints())));
+        // The kinds of traffic alternate, so that a profile has seen them all when its method is optimized.
+        for (String benchmark : BENCHMARKS) {
+            for (TrainedCluster cluster : List.of(three, one)) {
+                RedisTraining.run(cluster.redis(), 6 / cluster.redis().size(), REDIS_ROUNDS);
+                bench(benchmark + " --endpoint " + cluster.endpoints());
+            }
+        }
+    }
+
+    /** @param addresses the first half is for gRPC, and the second half for Redis */
+    private static TrainedCluster start(Path folder, List<String> addresses, int partitions) {
+        int size = addresses.size() / 2;
+        TrainedCluster cluster =
+                new TrainedCluster(String.join(",", addresses.subList(0, size)), addresses.subList(size, 2 * size));
+        for (int index = 0; index < size; index++) {
+            String node = "node --expect " + size + " --partitions " + partitions + " --seeds " + cluster.endpoints()
+                    + " --listen " + addresses.get(index) + " --redis "
+                    + cluster.redis().get(index);
             String data = "--data=" + folder.resolve("node" + index);
             // Where a node cannot run, the cache gets the classes that were needed until then.
             Thread.ofPlatform().start(() -> System.exit(run(node, data)));
         }
-        Process commands = new ProcessBuilder(
-                        Stream.concat(program.stream(), Stream.of(all)).toList())
-                .inheritIO()
-                .start();
+        return cluster;
+    }
+
+    /** In a process of its own, since the code of a client would distort the profiles. */
+    private static void bench(String options) throws IOException, InterruptedException {
+        String words = "bench --workload mix50 --key-count 2000 --warmup 0 --seconds 300 --timeout 30s " + options;
+        ProcessBuilder bench =
+                new ProcessBuilder(with(List.of(System.getProperty("dotkv.home") + "/bin/dotkv"), words.split(" ")));
+        bench.environment().put("DOTKV_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        await(bench);
+    }
+
+    private static List<String> with(List<String> words, String... more) {
+        return Stream.concat(words.stream(), Stream.of(more)).toList();
+    }
+
+    private static void await(ProcessBuilder program) throws IOException, InterruptedException {
+        Process process = program.inheritIO().start();
         // A node that fails ends this process, and the folder of the caches must be left alone then.
-        Runtime.getRuntime().addShutdownHook(new Thread(commands::destroyForcibly));
-        commands.waitFor();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        if (process.waitFor() != 0) {
+            throw new IOException(program.command() + " has ended with " + process.exitValue());
+        }
     }
 
     private static void runCommands(String endpoints) throws InterruptedException {
@@ -70,11 +129,19 @@ public final class ClassCacheTraining {
                 Stream.concat(Stream.of(words.split(" ")), Stream.of(last)).toArray(String[]::new));
     }
 
-    private static List<String> freeAddresses() throws IOException {
-        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
-        try (ServerSocket one = new ServerSocket(0, 1, loopback);
-                ServerSocket other = new ServerSocket(0, 1, loopback)) {
-            return List.of("127.0.0.1:" + one.getLocalPort(), "127.0.0.1:" + other.getLocalPort());
+    private static List<String> freeAddresses(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            while (sockets.size() < count) {
+                sockets.add(new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1")));
+            }
+            return sockets.stream()
+                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
+                    .toList();
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
         }
     }
 }

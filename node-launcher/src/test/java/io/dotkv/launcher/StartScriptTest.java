@@ -112,6 +112,16 @@ class StartScriptTest {
     }
 
     @Test
+    void theNodesThatRecordProfilesOptimizeTheirCode() throws Exception {
+        shown("dotkv --make-class-cache --profiles");
+
+        String words = Files.readString(folder.resolve("dist/lib/dotkv.aot"));
+        String ofNodes = words.substring(0, words.indexOf("ClassCacheTraining profiles"));
+        assertThat(ofNodes).doesNotContain("-XX:-AOTRecordTraining");
+        assertThat(ofNodes.substring(ofNodes.lastIndexOf("TieredStopAtLevel"))).startsWith("TieredStopAtLevel=4");
+    }
+
+    @Test
     void theNodesThatTrainTheClassCacheGetNoOptionsOfTheCaller() throws Exception {
         program.script("java/bin/java", """
                 #!/bin/sh
