@@ -5,15 +5,20 @@ import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.KeySample;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The number of keys in some replicas. A large sample is reused for a while, because descriptions are polled. */
+/**
+ * The number of keys in some replicas. A large sample is reused for a while, because descriptions are polled. It is
+ * also reused while the next is taken: on a busy node, slow samples would otherwise occupy all readers.
+ */
 public final class KeyEstimate {
     private static final int LARGE_SAMPLE_ROWS = 2_000;
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final List<Replica> replicas;
+    private final AtomicInteger sampling = new AtomicInteger();
     private volatile @Nullable Taken last;
 
     private record Taken(KeySample sample, long atNanos) {}
@@ -25,7 +30,9 @@ public final class KeyEstimate {
     /** May read the disk. Any thread. */
     public long keys(Engine engine, long nowNanos) {
         Taken taken = last;
-        return taken != null && taken.sample.rowsRead() >= LARGE_SAMPLE_ROWS && nowNanos - taken.atNanos < REUSE_NANOS
+        return taken != null
+                        && taken.sample.rowsRead() >= LARGE_SAMPLE_ROWS
+                        && (nowNanos - taken.atNanos < REUSE_NANOS || sampling.get() > 0)
                 ? taken.sample.keys()
                 : sample(engine, nowNanos);
     }
@@ -39,9 +46,14 @@ public final class KeyEstimate {
     }
 
     private long sample(Engine engine, long nowNanos) {
-        KeySample sample =
-                KeySample.of(engine, replicas.stream().map(Replica::partition).toList());
-        last = new Taken(sample, nowNanos);
-        return sample.keys();
+        sampling.incrementAndGet();
+        try {
+            KeySample sample = KeySample.of(
+                    engine, replicas.stream().map(Replica::partition).toList());
+            last = new Taken(sample, nowNanos);
+            return sample.keys();
+        } finally {
+            sampling.decrementAndGet();
+        }
     }
 }
