@@ -2,6 +2,7 @@ package io.dotkv.simulation.workload;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedNode;
@@ -29,6 +30,11 @@ final class CommandRounds {
     CommandRounds(ClientPorts ports) {
         this.ports = ports;
         this.sessions = new RedisSessions(ports);
+    }
+
+    /** Former members start and stop again for ever, which is a fault for the transactions that they run. */
+    void useOnly(Set<NodeId> members) {
+        sessions.useOnly(members);
     }
 
     CompletableFuture<?> work(CommandHistory history, int thinkMillis, BooleanSupplier goesOn) {
@@ -101,7 +107,7 @@ final class CommandRounds {
     }
 
     /** An expired collection is freed only when its time has passed for a majority, and clocks may be an hour apart. */
-    private void setClocksAlike() {
+    void setClocksAlike() {
         List<SimulatedClock> clocks =
                 ports.nodes().stream().map(SimulatedNode::clock).toList();
         long latestMillis = clocks.stream()

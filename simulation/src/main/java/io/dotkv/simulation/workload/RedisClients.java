@@ -48,10 +48,13 @@ public final class RedisClients implements CheckedClients {
     @Override
     public void end() {
         isOver = true;
+        // A replica removes an expired value only when its own clock agrees.
+        rounds.setClocksAlike();
     }
 
     @Override
     public CompletableFuture<?> finish(FinalState rest) {
+        rounds.useOnly(rest.views().keySet());
         CommandHistory calm = new LinearHistory(0, ports::nowNanos);
         Pipeline deletion = new Pipeline(0, List.of("DEL " + String.join(" ", MergingHistory.KEYS)), _ -> {});
         return CommandRounds.all(clients.stream())

@@ -9,6 +9,7 @@ import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.ReplyChannel;
@@ -25,10 +26,12 @@ import io.dotkv.simulation.redis.PipelineAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The Redis sessions of the nodes, without sockets and the encoding of the protocol. */
@@ -41,10 +44,17 @@ final class RedisSessions {
     private final ClientPorts ports;
     private final Map<NodeId, Port> byNode = new TreeMap<>();
 
+    private Predicate<NodeId> isUsed = _ -> true;
+
     private record Port(NodeProcess process, Sessions sessions) {}
 
     RedisSessions(ClientPorts ports) {
         this.ports = ports;
+    }
+
+    /** All other nodes refuse what they get from now on. */
+    void useOnly(Set<NodeId> nodes) {
+        isUsed = nodes::contains;
     }
 
     /** Sends a pipeline to a random node, on a new connection. */
@@ -62,6 +72,9 @@ final class RedisSessions {
     }
 
     private CompletionStage<List<Reply>> run(SimulatedNode node, List<Request> requests) {
+        if (!isUsed.test(node.id())) {
+            return CompletableFuture.completedFuture(List.of(new Reply.Failed(Errors.NOT_APPLIED)));
+        }
         Replies replies = new Replies(requests.size());
         Session session = sessionsOf(node).open(replies, node.endpoint().scheduler(), ANYBODY);
         requests.forEach(session::submit);
