@@ -6,6 +6,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class ScriptRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** After so many calls, other scripts get the thread. */
+    private static final int CALLS_OF_TURN = 64;
 
     private enum Phase {
         QUEUED,
@@ -99,27 +103,37 @@ final class ScriptRun {
         step(null);
     }
 
-    private void step(@Nullable Reply reply) {
-        budget.resumed();
-        enter(Phase.COMPUTING);
-        ScriptSteps.Stop stop = steps.step(reply);
-        enter(Phase.QUEUED);
-        budget.paused();
-        switch (stop) {
-            case ScriptSteps.Calls(Request request) -> call(request);
-            case ScriptSteps.Returns(Reply returned) -> steps.end().complete(returned);
-            case ScriptSteps.Throws(Throwable thrown) -> steps.end().completeExceptionally(thrown);
-        }
+    /** Goes on for as long as calls are answered at once. Their time does not count as computing. */
+    private void step(@Nullable Reply first) {
+        Reply reply = first;
+        int calls = 0;
+        do {
+            budget.resumed();
+            enter(Phase.COMPUTING);
+            ScriptSteps.Stop stop = steps.step(reply);
+            enter(Phase.QUEUED);
+            budget.paused();
+            reply = null;
+            switch (stop) {
+                case ScriptSteps.Calls(Request request) -> reply = call(request, ++calls < CALLS_OF_TURN);
+                case ScriptSteps.Returns(Reply returned) -> steps.end().complete(returned);
+                case ScriptSteps.Throws(Throwable thrown) -> steps.end().completeExceptionally(thrown);
+            }
+        } while (reply != null);
     }
 
-    private void call(Request request) {
+    /** Returns the reply if the run goes on at once, and otherwise null. */
+    private @Nullable Reply call(Request request, boolean keepsThread) {
         if (!enter(Phase.CALLING)) {
             var _ = steps.end();
-            return;
+            return null;
         }
-        var _ = CompletableFuture.completedFuture(request)
-                .thenCompose(commands)
-                .whenComplete((_, _) -> enter(Phase.QUEUED))
+        CompletableFuture<Reply> called =
+                CompletableFuture.completedFuture(request).thenCompose(commands);
+        if (keepsThread && called.state() == Future.State.SUCCESS) {
+            return called.resultNow();
+        }
+        var _ = called.whenComplete((_, _) -> enter(Phase.QUEUED))
                 .whenCompleteAsync(
                         (reply, thrown) -> {
                             if (thrown == null) {
@@ -129,5 +143,6 @@ final class ScriptRun {
                             }
                         },
                         threads);
+        return null;
     }
 }
