@@ -49,7 +49,7 @@ zones:
 
 # The memory of a node (--memory-mib). Its container gets 256 MiB more, for commands that run beside it.
 memoryMiB: 1024
-# Takes precedence over that. The node sizes its threads for the CPU request (--cores), rounded up and at least 2.
+# Takes precedence over that. Without a CPU limit, a request of one CPU or more sets the --cores of the node.
 resources:
   requests:
     cpu: 500m

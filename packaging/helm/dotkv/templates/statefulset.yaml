@@ -113,9 +113,11 @@ spec:
             {{- end }}
             {{- with ((.Values.resources).requests).cpu }}
             {{- $cores := divf (toString . | trimSuffix "m") (toString . | hasSuffix "m" | ternary 1000 1) }}
+            {{- if and (ge $cores 1.0) (not (($.Values.resources).limits).cpu) }}
             # Without a CPU limit, Java would count all processors of the host.
             - name: DOTKV_CORES
               value: {{ ceil $cores | int | max 2 | quote }}
+            {{- end }}
             {{- end }}
             {{- with .Values.javaOptions }}
             - name: DOTKV_JAVA_OPTS
