@@ -96,9 +96,11 @@ public final class Bus implements AutoCloseable {
 
     /** Sends a message. Null if too many wait already: then nobody gets it. */
     public @Nullable Published publish(Topic topic, Bytes payload) {
-        if (unsent.isExceeded()) {
-            return null;
-        }
+        return isOverloaded() ? null : publishAccepted(topic, payload);
+    }
+
+    /** Sends a message that was accepted while there was room, even if there is none now. */
+    public Published publishAccepted(Topic topic, Bytes payload) {
         int receivers = local.deliver(topic, payload);
         CompletableFuture<?> room = CompletableFuture.completedFuture(null);
         for (BusSession session : service.sessions()) {

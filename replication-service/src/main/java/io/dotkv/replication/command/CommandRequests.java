@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Latching;
+import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Feature;
@@ -35,6 +36,8 @@ public final class CommandRequests {
      */
     private static final Key COMMON = Key.of("\0common latch");
 
+    private static final Result<Executed> NO_NOTE = new Result.Done<>(new Executed(Reply.NIL, Executed.Effect.NONE, 0));
+
     private final RequestPorts port;
     private final LagCheck lag;
     private final SequenceRunner runner;
@@ -60,6 +63,15 @@ public final class CommandRequests {
                     Failure.Reason.INVALID_REQUEST,
                     "The command was not done: its key must have at most " + ElementRows.MAX_OWNER_BYTES
                             + " bytes, and must not begin with the reserved bytes " + Key.RESERVED + "."));
+        }
+        if (!isShared && commands.getFirst().isLatchOperation()) {
+            // Older nodes keep no notes, and a renewal there waits for its latch. So a program must know which latches
+            // it has.
+            if (!asked.commands().getFirst().arguments().isEmpty()) {
+                return Result.done(Collections.nCopies(commands.size(), NO_NOTE));
+            } else if (!asked.isFollowUp()) {
+                commands = commands.subList(0, 1);
+            }
         }
         RunCommands operation = new RunCommands(
                 commands,

@@ -23,6 +23,14 @@ record CommandSequence(RunCommands operation, int required, List<StagedWrites.Wr
         return operation.staged() != null && confirmed.isEmpty();
     }
 
+    /**
+     * Whether it keeps or finishes what a program has begun. A refusal would cost the program its latches or its
+     * changes.
+     */
+    boolean isFollowUp() {
+        return !confirmed.isEmpty() || operation.isFollowUp();
+    }
+
     /** The command as its client knows it. */
     Command original(int index) {
         return confirmed.isEmpty()

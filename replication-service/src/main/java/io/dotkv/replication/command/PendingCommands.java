@@ -65,7 +65,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             bytes += command.sizeBytes();
         }
         Function<String, Failure> refusal = port.admit(bytes, operation.deadlineNanos());
-        if (refusal != null) {
+        if (refusal != null
+                && !(sequence.isFollowUp()
+                        && port.topology().get() != null
+                        && port.admission().enterFollowUp(bytes))) {
             return Result.refused(refusal.apply(CommandCoordination.subjectOf(sequence.original(0))));
         }
         long nowNanos = port.clock().monotonicNanos();

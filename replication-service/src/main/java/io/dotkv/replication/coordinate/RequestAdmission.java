@@ -36,6 +36,19 @@ public final class RequestAdmission {
             requests.decrementAndGet();
             return false;
         }
+        return enterUnlessClosed(requestBytes);
+    }
+
+    /**
+     * Lets in, also beyond the limits, what only keeps or finishes the work of earlier requests. False if it is closed.
+     */
+    public boolean enterFollowUp(long requestBytes) {
+        requests.incrementAndGet();
+        bytes.add(requestBytes);
+        return enterUnlessClosed(requestBytes);
+    }
+
+    private boolean enterUnlessClosed(long requestBytes) {
         running.incrementAndGet();
         if (closed) {
             leave(requestBytes);

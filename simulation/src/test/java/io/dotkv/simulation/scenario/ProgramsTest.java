@@ -110,6 +110,35 @@ class ProgramsTest {
         assertThat(reply).asString().contains("UNKNOWN", "n2 has restarted");
     }
 
+    @Test
+    void aNodeThatTakesNoMoreRequestsStillCommitsAndReleasesItsScripts() {
+        assertThat(incrementAllAnd(() -> c.node("n1").replication().limitRequests(0)))
+                .isEqualTo(Reply.of(1));
+        CompletableFuture<List<Reply>> read =
+                clients.getLast().pipeline("get", KEYS).toCompletableFuture();
+        c.pass(100 * MILLI);
+
+        assertThat(read.getNow(List.of())).containsOnly(Reply.text("1"));
+    }
+
+    @Test
+    void scriptsWaitForASlowOneLongerThanALeaseAndNoneIsEnded() {
+        for (String taken : KEYS.subList(0, 3)) {
+            CompletableFuture<Reply> slow = new CompletableFuture<>();
+            var _ = clients.getLast().script(List.of(taken), _ -> slow);
+            c.pass(50 * MILLI);
+            List<CompletionStage<Reply>> waiting = clients.stream()
+                    .map(client -> client.script(KEYS, keyspace -> each(keyspace, "incr", KEYS)))
+                    .toList();
+            c.pass(4 * SECOND);
+            slow.complete(Reply.OK);
+
+            assertThat(waiting.stream().map(c::await))
+                    .allMatch(Reply.Int.class::isInstance)
+                    .doesNotHaveDuplicates();
+        }
+    }
+
     private Reply incrementAllAnd(Runnable beforeCommit) {
         CompletableFuture<Void> computed = new CompletableFuture<>();
         CompletionStage<Reply> script = first.script(

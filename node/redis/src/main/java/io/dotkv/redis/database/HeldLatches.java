@@ -67,6 +67,10 @@ final class HeldLatches {
     private volatile long takenAtMillis;
     private volatile @Nullable String whyReleased;
     private @Nullable DeadlockProbe waiting;
+
+    /** How many of the last groups it is still asking for. */
+    private volatile int untakenGroups;
+
     private long heldBytes;
     private long renewedNanos;
     private int waitedTicks;
@@ -85,6 +89,7 @@ final class HeldLatches {
     CompletionStage<Void> take(SortedMap<Bytes, Bytes> keyByGroup) {
         synchronized (this) {
             keyByGroup.forEach((group, key) -> groups.put(group, limitReader(KeyNames.checked(key))));
+            untakenGroups = groups.size();
             tickLater();
         }
         return hold(onAll(Verbs.HOLD, Verbs.HOLD_TAG));
@@ -95,6 +100,7 @@ final class HeldLatches {
                 ? CompletableFuture.completedFuture(null)
                 : whileHeld(sender.send(commands, 0, null)).thenCompose(held -> {
                     held.forEach(each -> Errors.orThrow(each.reply()));
+                    untakenGroups = Math.min(untakenGroups, commands.size() - held.size());
                     // A replica of format 4 may reply OK.
                     takenAtMillis = held.getLast().reply() instanceof Reply.Int(long millis) ? millis : 0;
                     return hold(commands.subList(held.size(), commands.size()));
@@ -228,12 +234,16 @@ final class HeldLatches {
         if (whyReleased != null) {
             // The step that is still under way takes further latches.
             renewal = sender.sendAll(onAll(Verbs.RELEASE, Verbs.RELEASE_TAG));
-        } else if (isDue || nowNanos - renewedNanos >= RENEW_NANOS) {
-            renewedNanos = nowNanos;
-            renewal = probe == null
-                    ? sender.sendAll(onAll(Verbs.RENEW, Verbs.RENEW_TAG))
-                    : sender.sendAll(onAll(Verbs.RENEW, Verbs.RENEW_TAG, probe.note()))
-                            .thenAccept(replies -> probed(probe, replies));
+        } else {
+            if (nowNanos - renewedNanos >= RENEW_NANOS) {
+                renewedNanos = nowNanos;
+                List<Command> all = onAll(Verbs.RENEW, Verbs.RENEW_TAG);
+                renewal = sender.sendAll(all.subList(0, all.size() - untakenGroups));
+            }
+            if (isDue && probe != null) {
+                renewal = renewal.thenCompose(_ -> sender.sendAll(onAll(Verbs.RENEW, Verbs.RENEW_TAG, probe.note())))
+                        .thenAccept(replies -> probed(probe, replies));
+            }
         }
         var _ = renewal.whenComplete((_, _) -> tickLater());
     }

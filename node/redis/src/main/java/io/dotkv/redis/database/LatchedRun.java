@@ -57,7 +57,7 @@ final class LatchedRun {
         this.latches = new HeldLatches(sender, () -> entangled.add(script, beganNanos));
         this.takesTurns = scope.script() != null
                 && scope.writes()
-                && (scope.keys().isEmpty() || entangled.contains(script, beganNanos));
+                && (scope.keys().isEmpty() || (!script.isEmpty() && entangled.contains(script, beganNanos)));
         this.unsettled = new UnsettledChanges(sender);
         this.instantMillis = scope.instantMillis();
     }

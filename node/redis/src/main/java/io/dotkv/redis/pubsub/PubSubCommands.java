@@ -115,7 +115,9 @@ public final class PubSubCommands {
             if (program == null) {
                 return send(topic, payload);
             }
-            return !bus.isOverloaded() && program.holdBack(() -> send(topic, payload), request.sizeBytes())
+            return !bus.isOverloaded()
+                            && program.holdBack(
+                                    () -> bus.publishAccepted(topic, payload).room(), request.sizeBytes())
                     ? CompletableFuture.completedFuture(Reply.of(bus.receivers(topic)))
                     : program.settle().thenCompose(_ -> send(topic, payload));
         });

@@ -232,7 +232,9 @@ final class CommandTask implements Task {
         try {
             Execution execution = execute(command, replica, own, heldNanos);
             if (execution.delta() != null
-                    && (request.holder() != 0 || request.mode().isNamed())) {
+                    && (request.holder() != 0
+                            || request.mode().isNamed()
+                            || request.commands().size() > 1)) {
                 shard.announce(key);
             }
             if (execution.delta() != null && request.mode().isDeferred()) {
