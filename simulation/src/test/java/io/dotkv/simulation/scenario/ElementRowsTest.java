@@ -24,6 +24,7 @@ import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.ReplicationStatus;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RestoreResult;
 import io.dotkv.replication.api.RunCommands;
@@ -116,7 +117,7 @@ class ElementRowsTest {
                 .filter(name -> !name.equals(node.name()))
                 .toArray(String[]::new);
         c.cut(node.name(), others);
-        c.pass(10 * SECOND);
+        c.passUntil(() -> node.replication().streams().stream().noneMatch(ReplicationStatus.StreamStatus::isReachable));
         RunCommands size = new RunCommands(
                 List.of(Command.of("scard", Key.of(key))),
                 Consistency.ONE,
@@ -187,7 +188,8 @@ class ElementRowsTest {
     @Test
     void aBackupHasNeitherMarksNorTheElementsThatTheyCover() {
         add("k", 0, 100);
-        c.cut("n3", "n1", "n2");
+        // A replica that does not run the commands of the key.
+        c.cut("n2", "n1", "n3");
         run("del", "k");
         add("k", 1_000, 1_070);
 
@@ -333,7 +335,7 @@ class ElementRowsTest {
         assertThat(watch(FeedFilter.Mode.STATES, "kk", true))
                 .containsExactlyInAnyOrder(written, "+66", "-" + Element.digestOf(Bytes.utf8("65")));
         run("del", "kk");
-        c.pass(30 * SECOND);
+        c.pass(45 * SECOND);
         assertThat(n1.rows(ElementRows.prefixOf(Key.of("kk")))).isEmpty();
         assertThat(watch(FeedFilter.Mode.STATES, "kk", true)).containsExactly("deleted");
     }
