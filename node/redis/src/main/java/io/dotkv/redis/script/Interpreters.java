@@ -6,6 +6,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import java.lang.ref.Cleaner;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class Interpreters {
     private final LongSupplier nanos;
     private final ByteBudget memory;
     private final ScriptThreads threads = new ScriptThreads();
+    private final LongAdder compilations = new LongAdder();
 
     /** @param nanos monotonic; neither throws nor allocates */
     Interpreters(ScriptLimits limits, LongSupplier nanos) {
@@ -38,21 +40,23 @@ final class Interpreters {
      * A {@link CommandException}, thrown or as the end of the stage, says that nothing of the script has run.
      *
      * @param invocation null if the script is only compiled, which replies OK
-     * @param loop of the client; this is called on it
+     * @param loop ends a run that does not end by itself; this is called on it
      */
     CompletionStage<Reply> run(String user, LuaScript script, @Nullable Invocation invocation, Scheduler loop) {
         ScriptSteps steps = new ScriptSteps(user, script, invocation, new ScriptBudget(limits, memory, nanos), pool);
-        if (invocation != null && steps.isCompiled()) {
-            new InlineRun(steps, invocation, threads, loop).start();
-        } else {
-            new ScriptRun(
-                            steps,
-                            call -> Objects.requireNonNull(invocation)
-                                    .commands()
-                                    .apply(call),
-                            threads)
-                    .start(loop);
+        if (!steps.isCompiled()) {
+            compilations.increment();
         }
+        new ScriptRun(
+                        steps,
+                        call -> Objects.requireNonNull(invocation).commands().apply(call),
+                        threads)
+                .start(loop);
         return steps.result();
+    }
+
+    /** How many runs have found no snapshot of their script. */
+    long compilations() {
+        return compilations.sum();
     }
 }

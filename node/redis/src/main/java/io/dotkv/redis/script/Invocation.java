@@ -12,11 +12,6 @@ import java.util.function.Function;
  *
  * @param seed of {@code math.random}
  * @param commands runs a call from any thread; its stage may complete on any thread
- * @param commandsOnLoop runs a call on the client's event loop, where its stage completes too
  */
 record Invocation(
-        List<Bytes> keys,
-        List<Bytes> arguments,
-        int seed,
-        Function<Request, CompletionStage<Reply>> commands,
-        Function<Request, CompletionStage<Reply>> commandsOnLoop) {}
+        List<Bytes> keys, List<Bytes> arguments, int seed, Function<Request, CompletionStage<Reply>> commands) {}

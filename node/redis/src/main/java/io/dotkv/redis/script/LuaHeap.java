@@ -65,7 +65,7 @@ final class LuaHeap {
     }
 
     /** Whether a new block of this size would lie in the region. */
-    boolean fits(long bytes) {
+    private boolean fits(long bytes) {
         return bytes <= limit && (top + rounded((int) bytes) <= limit || firstFree[classOf((int) bytes)] != NONE);
     }
 

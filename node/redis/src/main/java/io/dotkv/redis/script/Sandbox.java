@@ -167,9 +167,7 @@ final class Sandbox {
         if (budget == null) {
             return true;
         }
-        if (newBytes > 0 && !heap.fits(newBytes)) {
-            budget.requireThread();
-        }
+
         long more = newBytes - oldBytes;
         boolean isAllowed = budget.use(more) && (more <= UNTIMED_BYTES || budget.isLeft());
         if (isAllowed || !isRunning) {

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time and memory of one script, from its arrival to its end. Once it has exceeded either, it stays so. On an event
- * loop it has narrower limits, beyond which it begins again on a thread. It is used by one thread at a time, and its
- * checks neither throw nor allocate: native code calls them. Only {@link #overdue} is for any thread.
+ * The time and memory of one script, from its arrival to its end. Once it has exceeded either, it stays so. It is used
+ * by one thread at a time, and its checks neither throw nor allocate: native code calls them. Only {@link #overdue} is
+ * for any thread.
  */
 final class ScriptBudget {
 
@@ -20,11 +20,7 @@ final class ScriptBudget {
     /** How long a script has to end by itself after its time. */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long one run may occupy an event loop, in all. */
-    private static final long INLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
     private enum Excess {
-        INLINE,
         COMPUTING,
         TOTAL_TIME,
         OWN_MEMORY,
@@ -40,7 +36,6 @@ final class ScriptBudget {
     private volatile long computesUntilNanos;
     private long usedBytes;
     private long takenBytes;
-    private boolean isInline;
     private @Nullable Excess excess;
 
     /** @throws CommandException if the node has no memory for another script */
@@ -52,29 +47,6 @@ final class ScriptBudget {
         if (!use(UNIT_BYTES)) {
             throw new CommandException("BUSY too many scripts are running on this node");
         }
-    }
-
-    void beginInline() {
-        isInline = true;
-    }
-
-    /** Ends the attempt of a script that runs on an event loop. On a thread it does nothing. */
-    void requireThread() {
-        if (isInline && excess == null) {
-            excess = Excess.INLINE;
-        }
-    }
-
-    boolean needsThread() {
-        return excess == Excess.INLINE;
-    }
-
-    /** Forgets what the attempt on the event loop has computed and allocated. */
-    void beginAgainOnThread() {
-        isInline = false;
-        excess = null;
-        computedNanos = 0;
-        usedBytes = UNIT_BYTES;
     }
 
     void resumed() {
@@ -89,9 +61,6 @@ final class ScriptBudget {
     /** Whether a script that has been resumed may go on. */
     boolean isLeft() {
         long now = nanos.getAsLong();
-        if (computedNanos + now - resumedNanos > INLINE_NANOS) {
-            requireThread();
-        }
         if (excess == null && computedNanos + now - resumedNanos > limits.computingNanos()) {
             excess = Excess.COMPUTING;
         } else if (excess == null && now - arrivedNanos > limits.totalNanos()) {
@@ -136,7 +105,6 @@ final class ScriptBudget {
     private CommandException errorOf(Excess what) {
         return new CommandException(
                 switch (what) {
-                    case INLINE -> "ERR the script needs a thread";
                     case COMPUTING -> "ERR the script has computed for more than " + millis(limits.computingNanos());
                     case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos());
                     case OWN_MEMORY -> "OOM the script needs more than " + limits.memoryOfOneBytes() + " bytes";

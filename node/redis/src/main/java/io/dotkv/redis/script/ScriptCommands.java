@@ -86,10 +86,7 @@ public final class ScriptCommands {
                         (int) session.caller().random().nextLong(),
                         call -> isReadOnly && writes(session, call)
                                 ? CompletableFuture.completedFuture(NO_WRITES)
-                                : session.call(keyspace, call),
-                        call -> isReadOnly && writes(session, call)
-                                ? CompletableFuture.completedFuture(NO_WRITES)
-                                : session.callHere(keyspace, call)));
+                                : session.call(keyspace, call)));
     }
 
     /** A script may name no key, so it passes the roles, quotas and the audit log by itself. */

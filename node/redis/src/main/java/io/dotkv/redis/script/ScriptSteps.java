@@ -102,12 +102,6 @@ final class ScriptSteps {
         }
     }
 
-    /** Undoes all steps of a script that {@linkplain #isCompiled was compiled}. The next step is the first again. */
-    void rewind() {
-        Objects.requireNonNull(sandbox).restore();
-        isResp3 = false;
-    }
-
     /** Frees all, and gives the result to be completed. */
     CompletableFuture<Reply> end() {
         if (sandbox != null) {
@@ -194,7 +188,6 @@ final class ScriptSteps {
             }
             case "write_log" -> log(LOG_LEVELS.get((int) stack.number(2)), stack.line(3));
             case "protocol" -> isResp3 = stack.number(2) == 3;
-            case "thread" -> budget.requireThread();
             case "proceed" -> {}
             default -> throw new IllegalStateException("sandbox.lua asks for " + question);
         }
@@ -202,9 +195,6 @@ final class ScriptSteps {
     }
 
     private void log(Level level, String line) {
-        // A step on an event loop may be undone, and a line in the log cannot.
-        budget.requireThread();
-        budget.check();
         if (++logLines <= MAX_LOG_LINES) {
             LOG.atLevel(level).log("script {} says: {}", script.sha(), line);
         }

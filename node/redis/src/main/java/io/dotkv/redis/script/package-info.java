@@ -1,9 +1,9 @@
 /**
  * Lua scripts. {@link ScriptCommands} finds a {@link LuaScript} in the request or in the {@link ScriptCache}, and gives
  * it to {@link Interpreters}. There {@link ScriptSteps} takes a {@link Sandbox}, a state of LuaJIT, from the
- * {@link SandboxPool} or makes one, and resumes it until it has a result. An {@link InlineRun} runs these steps on the
- * client's event loop, and a {@link ScriptRun} on other threads. A script that calls a command yields, and holds no
- * thread until the reply is there. After the run, the {@link LuaHeap} of the sandbox is restored from a snapshot.
+ * {@link SandboxPool} or makes one, and resumes it until it has a result. A {@link ScriptRun} runs these steps on the
+ * threads of scripts. A script that calls a command yields, and holds no thread until the reply is there. After the
+ * run, the {@link LuaHeap} of the sandbox is restored from a snapshot.
  *
  * <p>The allocator and the hook of a state end it when its {@link ScriptBudget} is exceeded. What a script sees is
  * built by {@code sandbox.lua}, among the resources of this package.

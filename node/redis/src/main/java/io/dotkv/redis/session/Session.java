@@ -235,15 +235,6 @@ public final class Session {
                         .thenComposeAsync(_ -> runInside(keyspace, known, request), scheduler()::execute);
     }
 
-    /** Like {@link #call}, for a caller that is on the scheduler. The stage may be complete when this returns. */
-    public CompletionStage<Reply> callHere(Keyspace keyspace, Request request) {
-        CommandSpec command = commands().find(request.words().getFirst());
-        Reply refusal = RequestRules.inScript(command, request);
-        return refusal != null
-                ? CompletableFuture.completedFuture(refusal)
-                : runInside(keyspace, Objects.requireNonNull(command), request);
-    }
-
     /** Runs a request as a step of a program. An effect of a tentative run replies 0. */
     public CompletionStage<Reply> runInside(Keyspace keyspace, CommandSpec command, Request request) {
         keyspace.stepsOf(command.name());

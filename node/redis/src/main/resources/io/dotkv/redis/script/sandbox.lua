@@ -228,27 +228,16 @@ local globals = with({
     gfind = lazy("patterns", "gmatch"),
     gsub = lazy("patterns", "gsub"),
   }, string, "byte char len lower rep reverse sub upper"),
+  loadstring = function(source) return compile(host.text(source, 1, "loadstring"), "=(string)") end,
   table = with({ insert = insert, sort = lazy("tables", "sort") }, table, "concat foreach foreachi getn maxn remove"),
 }, _G, [[_VERSION assert collectgarbage error gcinfo getmetatable ipairs next pairs rawequal rawget rawset select
-  tonumber type unpack]])
+  setmetatable tonumber type unpack]])
 
 debug.setmetatable("", { __index = globals.string, __metatable = false })
-
--- These never run on an event loop. The compiler needs a large native stack, and with metatables a script can make
--- native functions call each other, where no hook runs.
-local onThread = {
-  loadstring = function(source) return compile(host.text(source, 1, "loadstring"), "=(string)") end,
-  setmetatable = setmetatable,
-}
 
 setmetatable(globals, {
   __index = function(_, name)
     if name == "cjson" or name == "cmsgpack" or name == "struct" then return host.library(name) end
-    if onThread[name] then
-      ask("thread")
-      globals[name] = onThread[name]
-      return onThread[name]
-    end
     host.fail("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'")
   end,
 })

@@ -37,11 +37,7 @@ class InterpretersTest {
     private CompletableFuture<Reply> start(
             Interpreters interpreters, String source, Function<Request, CompletionStage<Reply>> commands) {
         return interpreters
-                .run(
-                        "ada",
-                        LuaScript.of(Bytes.utf8(source)),
-                        new Invocation(List.of(), List.of(), 1, commands, commands),
-                        timer)
+                .run("ada", LuaScript.of(Bytes.utf8(source)), new Invocation(List.of(), List.of(), 1, commands), timer)
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.MINUTES);
     }

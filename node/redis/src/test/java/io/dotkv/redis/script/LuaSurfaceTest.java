@@ -36,7 +36,6 @@ class LuaSurfaceTest {
                 List.of(Bytes.utf8("key")),
                 List.of(Bytes.wrap(new byte[] {0, -1}), Bytes.EMPTY),
                 1,
-                commands.andThen(CompletableFuture::completedFuture),
                 commands.andThen(CompletableFuture::completedFuture));
         Supplier<Reply> once = () -> interpreters
                 .run("ada", LuaScript.of(Bytes.utf8(source)), invocation, new SimulatedTime(1))

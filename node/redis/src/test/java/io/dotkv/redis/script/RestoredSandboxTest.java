@@ -9,7 +9,6 @@ import io.dotkv.redis.Request;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The later runs of a script. The test's thread is the event loop, and a reading of the clock takes a microsecond. */
+/** The later runs of a script. A reading of the clock takes a microsecond. */
 class RestoredSandboxTest {
 
     private static final String PING = "return redis.call('ping')";
@@ -25,19 +24,15 @@ class RestoredSandboxTest {
     private final AtomicLong clock = new AtomicLong();
     private final Interpreters interpreters = new Interpreters(ScriptLimits.of(16 << 20), () -> clock.addAndGet(1_000));
 
-    /** Where the calls of the last run were made. */
-    private final List<String> places = new CopyOnWriteArrayList<>();
-
+    private final AtomicLong calls = new AtomicLong();
+    private long compiledBefore;
     private CompletableFuture<Boolean> mayReply = CompletableFuture.completedFuture(true);
 
     private CompletableFuture<Reply> start(String user, String source, String... arguments) {
-        places.clear();
-        Invocation invocation = new Invocation(
-                List.of(),
-                Stream.of(arguments).map(Bytes::utf8).toList(),
-                1,
-                call -> reply("thread", call),
-                call -> reply("loop", call));
+        calls.set(0);
+        compiledBefore = interpreters.compilations();
+        Invocation invocation =
+                new Invocation(List.of(), Stream.of(arguments).map(Bytes::utf8).toList(), 1, this::reply);
         return interpreters
                 .run(user, LuaScript.of(Bytes.utf8(source)), invocation, new SimulatedTime(1))
                 .toCompletableFuture()
@@ -48,20 +43,23 @@ class RestoredSandboxTest {
         return start("ada", source, arguments).join();
     }
 
-    private CompletionStage<Reply> reply(String place, Request call) {
-        places.add(place);
+    private boolean wasRestored() {
+        return interpreters.compilations() == compiledBefore;
+    }
+
+    private CompletionStage<Reply> reply(Request call) {
         clock.addAndGet(call.name().equals("slow") ? TimeUnit.SECONDS.toNanos(6) : 0);
-        Reply reply = call.name().equals("large") ? Reply.text("x".repeat(70_000)) : Reply.of(places.size());
+        Reply reply = Reply.of(calls.incrementAndGet());
         return mayReply.thenApply(_ -> reply);
     }
 
     @Test
-    void aShortScriptThatHasRunBeforeNeedsNoOtherThread() {
+    void aScriptThatHasRunBeforeIsNotCompiledAgain() {
         String source = "redis.call('a', cjson.encode({1}), cmsgpack.pack(1), ('a'):match('.')) " + PING;
         run(source);
 
-        assertThat(start("ada", source)).isCompletedWithValue(Reply.of(2));
-        assertThat(places).containsExactly("loop", "loop");
+        assertThat(run(source)).isEqualTo(Reply.of(2));
+        assertThat(wasRestored()).isTrue();
     }
 
     @Test
@@ -75,7 +73,7 @@ class RestoredSandboxTest {
 
         mayReply.complete(true);
 
-        assertThat(first).isCompletedWithValue(Reply.text("first"));
+        assertThat(first.join()).isEqualTo(Reply.text("first"));
         assertThat(second.join()).isEqualTo(Reply.text("second"));
     }
 
@@ -84,7 +82,7 @@ class RestoredSandboxTest {
         run(PING);
         start("bob", PING).join();
 
-        assertThat(places).containsExactly("thread");
+        assertThat(wasRestored()).isFalse();
     }
 
     @Test
@@ -94,11 +92,11 @@ class RestoredSandboxTest {
         for (int other = 0; other < 30; other++) {
             run("return " + other);
             run(PING);
-            assertThat(places).containsExactly("loop");
+            assertThat(wasRestored()).isTrue();
         }
         run(PING + " -- once");
 
-        assertThat(places).containsExactly("thread");
+        assertThat(wasRestored()).isFalse();
     }
 
     @ParameterizedTest
@@ -124,40 +122,7 @@ class RestoredSandboxTest {
         run(source, "secret");
 
         assertThat(run(source)).isInstanceOf(Reply.Items.class).isEqualTo(untouched);
-        assertThat(places).containsExactly("loop");
-    }
-
-    /** The first calls depend on addresses, on the order of a table, on the collector and on random numbers. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "for i = 1, 1e6 do end",
-                "pcall(function() for i = 1, 1e6 do end end)",
-                "pcall(string.rep, 'x', 2e6)",
-                "local t = {} for i = 1, 1e4 do t[i] = {} end",
-                "for i = 1, 1000 do redis.call('ping') end",
-                "redis.call('large')",
-                "redis.call('slow')",
-                "redis.log(redis.LOG_DEBUG, 'once')",
-                "setmetatable({}, {})",
-                "_G['load' .. 'string']('return 1')"
-            })
-    void aScriptThatOutgrowsTheLoopGoesOnOnAThreadAndRepeatsNoCommand(String work) {
-        String source = """
-                if not ARGV[1] then return end
-                local sum = 0
-                for key, value in pairs({[{}] = 1, [{}] = 2, [ARGV[1]] = 3}) do
-                  sum = 10 * sum + redis.call('note', tostring(key), value, math.random(), collectgarbage('count'))
-                  collectgarbage()
-                end
-                %s
-                return {sum, redis.call('ping')}""".formatted(work);
-        run(source);
-
-        Reply reply = run(source, "go");
-
-        assertThat(reply).isEqualTo(Reply.array(List.of(Reply.of(123), Reply.of(places.size()))));
-        assertThat(places).startsWith("loop", "loop", "loop").endsWith("thread");
+        assertThat(wasRestored()).isTrue();
     }
 
     @Test
@@ -165,6 +130,6 @@ class RestoredSandboxTest {
         String source = "local x = 0 " + "x=x+1 ".repeat(40_000) + "redis.call('ping') return x";
 
         assertThat(List.of(run(source), run(source))).containsOnly(Reply.of(40_000));
-        assertThat(places).containsExactly("thread");
+        assertThat(wasRestored()).isFalse();
     }
 }
