@@ -172,15 +172,28 @@ final class DeltaSpread {
         }
     }
 
-    /** Fallbacks alone do not reach a level: some replica must have the write. */
     private List<SpreadEffect> judge(String lastTrouble) {
-        return switch (isOver ? State.PENDING : acks.state()) {
+        return switch (isOver ? State.PENDING : state()) {
             case PENDING -> List.of();
-            case SATISFIED -> keptFor == 0 || !storedBy().isEmpty() ? reached() : List.of();
+            case SATISFIED -> reached();
             case IMPOSSIBLE ->
                 unknown(FailureMessages.unknown(
-                        request.subject().get(), candidates, acks, request.requestId(), lastTrouble));
+                        request.subject().get(),
+                        candidates,
+                        acks,
+                        request.requestId(),
+                        acks.state() == State.SATISFIED ? "only fallbacks have it" : lastTrouble));
         };
+    }
+
+    /** Fallbacks alone do not reach a level: some replica must have the write. */
+    private State state() {
+        State counted = acks.state();
+        if (counted != State.SATISFIED || keptFor == 0 || !storedBy().isEmpty()) {
+            return counted;
+        }
+        List<NodeId> awaited = candidates.which(replica -> !acks.isDone(replica) && !acks.hasFailed(replica));
+        return awaited.isEmpty() ? State.IMPOSSIBLE : State.PENDING;
     }
 
     /** Reads are not sure to see a write that one replica or a fallback has acknowledged, so it is not doubted. */

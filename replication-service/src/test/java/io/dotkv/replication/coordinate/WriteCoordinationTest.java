@@ -207,6 +207,22 @@ class WriteCoordinationTest {
     }
 
     @Test
+    void aWriteThatOnlyFallbacksHaveEndsWithTheLastAnswer() {
+        Candidates candidates = new Candidates(List.of(A, B, C), 0b001, Consistency.QUORUM)
+                .with(Map.of(1, new NodeId("f"), 2, new NodeId("g")));
+        WholeWrite write = new WholeWrite(put(), candidates, PARTITION, TOKENS, VERSION);
+        write.start();
+        write.assigned(ASSIGNMENT);
+        assertThat(write.kept(1, Outcome.done(1L))).isEmpty();
+        assertThat(write.kept(2, Outcome.done(1L))).isEmpty();
+
+        assertThat(write.ended(LOST).getLast())
+                .isInstanceOf(Answer.class)
+                .asString()
+                .contains("Unknown", "only fallbacks have it");
+    }
+
+    @Test
     void theFirstReachableReplicaAssigns() {
         WholeWrite write = coordination(Consistency.QUORUM, 0b110);
         assertThat(write.start()).containsExactly(new Mutate(1));
