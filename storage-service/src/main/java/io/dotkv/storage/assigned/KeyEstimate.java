@@ -1,7 +1,7 @@
 package io.dotkv.storage.assigned;
 
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.KeySample;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number of keys in some replicas. A large sample is reused for a while, because descriptions are polled. It is
+ * The number of keys in some partitions. A large sample is reused for a while, because descriptions are polled. It is
  * also reused while the next is taken: on a busy node, slow samples would otherwise occupy all readers.
  */
 public final class KeyEstimate {
@@ -17,14 +17,14 @@ public final class KeyEstimate {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final List<Replica> replicas;
+    private final List<PartitionId> partitions;
     private final AtomicInteger sampling = new AtomicInteger();
     private volatile @Nullable Taken last;
 
     private record Taken(KeySample sample, long atNanos) {}
 
-    public KeyEstimate(List<Replica> replicas) {
-        this.replicas = replicas;
+    public KeyEstimate(List<PartitionId> partitions) {
+        this.partitions = partitions;
     }
 
     /** May read the disk. Any thread. */
@@ -40,7 +40,7 @@ public final class KeyEstimate {
     /** The same for those that ask all day: any sample is reused, and for longer. */
     public long recentKeys(Engine engine, long nowNanos) {
         Taken taken = last;
-        return taken != null && nowNanos - taken.atNanos < RECENT_NANOS
+        return taken != null && (nowNanos - taken.atNanos < RECENT_NANOS || sampling.get() > 0)
                 ? taken.sample.keys()
                 : sample(engine, nowNanos);
     }
@@ -48,8 +48,7 @@ public final class KeyEstimate {
     private long sample(Engine engine, long nowNanos) {
         sampling.incrementAndGet();
         try {
-            KeySample sample = KeySample.of(
-                    engine, replicas.stream().map(Replica::partition).toList());
+            KeySample sample = KeySample.of(engine, partitions);
             last = new Taken(sample, nowNanos);
             return sample.keys();
         } finally {

@@ -58,7 +58,8 @@ public final class StorageState {
         this.shards = shards;
         this.held =
                 held.stream().sorted(Comparator.comparing(Replica::partition)).toList();
-        this.keyEstimate = new KeyEstimate(this.held);
+        this.keyEstimate =
+                new KeyEstimate(this.held.stream().map(Replica::partition).toList());
         this.assignment = assignment;
         this.actor = actor;
         this.partitioning = new Partitioning(assignment.partitions());
