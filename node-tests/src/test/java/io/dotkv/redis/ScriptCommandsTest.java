@@ -88,6 +88,19 @@ class ScriptCommandsTest {
     }
 
     @Test
+    void twoScriptsThatMeetOnUndeclaredKeysBothSucceed() {
+        String crossing = "for _ = 1, 50 do redis.call('get', KEYS[1]) end "
+                + "redis.call('incr', ARGV[1]) return redis.call('incr', KEYS[1])";
+        try (RespClient one = RedisNodes.shared().client(0);
+                RespClient other = RedisNodes.shared().client(1)) {
+            one.send("EVAL", crossing, 1, "script:left", "script:right");
+            other.send("EVAL", crossing, 1, "script:right", "script:left");
+
+            assertThat(Stream.of(one, other).map(RespClient::read)).containsExactlyInAnyOrder(1L, 2L);
+        }
+    }
+
+    @Test
     void aPipelineRunsWhatItHasLoadedUntilItFlushes() {
         String sha = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
         client.send("SCRIPT", "LOAD", "return 1");

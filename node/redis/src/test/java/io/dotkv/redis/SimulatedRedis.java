@@ -15,6 +15,7 @@ import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.pubsub.KeyWakeups;
+import io.dotkv.redis.pubsub.PubSubCommands;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Sessions;
@@ -22,7 +23,13 @@ import io.dotkv.replication.CountingNodes;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.batch.BatchingApi;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
@@ -50,9 +57,11 @@ public final class SimulatedRedis implements AutoCloseable {
     private final Map<String, ManagedChannel> wires = new HashMap<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<Sessions> nodes = new ArrayList<>();
+    private final List<Bus> buses;
+    private boolean areBusesStalled;
 
     public SimulatedRedis() {
-        List<Bus> buses = NAMES.stream().map(this::newBus).toList();
+        buses = NAMES.stream().map(this::newBus).toList();
         for (Bus bus : buses) {
             bus.follow(NAMES.stream().map(SimulatedRedis::member).toList());
             nodes.add(newSessions(nodes.size(), bus));
@@ -77,6 +86,15 @@ public final class SimulatedRedis implements AutoCloseable {
         return replicas.cost();
     }
 
+    public Bus bus(int node) {
+        return buses.get(node);
+    }
+
+    /** From now on, no bus asks another one for further messages. */
+    public void stallBuses() {
+        areBusesStalled = true;
+    }
+
     /** Lets virtual time pass. */
     public void pass(Duration duration) {
         time.runFor(duration.toNanos());
@@ -92,6 +110,7 @@ public final class SimulatedRedis implements AutoCloseable {
                 new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
                 Databases.Listeners.of(lines)));
         DataCommands.addTo(sessions, lines, bus.bookmarks(), NAMES::size);
+        new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
         return sessions;
     }
@@ -112,8 +131,26 @@ public final class SimulatedRedis implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         wires.put(
-                name, InProcessChannelBuilder.forName(address).directExecutor().build());
+                name,
+                InProcessChannelBuilder.forName(address)
+                        .intercept(new Stalling())
+                        .directExecutor()
+                        .build());
         return bus;
+    }
+
+    private final class Stalling implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void request(int count) {
+                    if (!areBusesStalled) {
+                        super.request(count);
+                    }
+                }
+            };
+        }
     }
 
     private static Member member(String name) {
