@@ -33,6 +33,11 @@ public final class CallFailed extends Exception {
         WRITE
     }
 
+    /**
+     * An older node takes a kind of change that it does not know for an empty one, and shows that only by this text.
+     */
+    private static final String UNKNOWN_POLICY_CHANGE = "a change is empty.";
+
     private final transient Endpoint endpoint;
     private final Kind kind;
     private final Status.Code code;
@@ -111,6 +116,9 @@ public final class CallFailed extends Exception {
 
     private static String said(Endpoint endpoint, Status status) {
         String description = status.getDescription();
+        if (description != null && description.endsWith(UNKNOWN_POLICY_CHANGE)) {
+            return description + " " + endpoint + " does not know this kind of change. Send it to an upgraded node.";
+        }
         return description == null || description.isBlank() ? endpoint + " answered " + status.getCode() : description;
     }
 

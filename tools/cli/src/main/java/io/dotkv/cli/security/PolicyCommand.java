@@ -92,10 +92,6 @@ abstract class PolicyCommand extends WriteCommand {
             if (failure instanceof UnknownOutcomeException) {
                 console.say(
                         "The change needs a majority of the cluster register, and may still take effect. See dotkv cluster status, and repeat the command.");
-            } else if (String.valueOf(failure.getMessage()).endsWith("a change is empty.")) {
-                failure.endpoint()
-                        .ifPresent(node ->
-                                console.say(node + " does not know this kind of change. Send it to an upgraded node."));
             }
             throw failure;
         }
