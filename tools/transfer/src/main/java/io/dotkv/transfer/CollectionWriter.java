@@ -30,21 +30,21 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Plans the calls of the collections API by which a load writes one key: large collections, sorted sets, lists, and the
- * elements whose names an update refuses. Making the same calls again changes nothing. One thread.
+ * Plans the calls of the collections API that write one key. An import writes all collections with it. A load writes
+ * large collections, sorted sets, lists, and the elements whose names an update refuses; loading the same entry again
+ * changes nothing. One thread.
  */
-final class CollectionWriter {
-
+public final class CollectionWriter {
     /** The types that can be large. */
     static final Set<DataType> TYPES = Set.of(DataType.SET, DataType.MAP, DataType.SORTED_SET, DataType.LIST);
 
-    private static final long MAX_BYTES = 1 << 20;
+    private static final long CALL_BYTES = 512 << 10;
 
     private final AsyncCollectionKeys<Bytes, Bytes> collections;
     private final Bytes key;
     private final List<Supplier<CompletionStage<?>>> calls = new ArrayList<>();
 
-    CollectionWriter(AsyncCollectionKeys<Bytes, Bytes> collections, Bytes key) {
+    public CollectionWriter(AsyncCollectionKeys<Bytes, Bytes> collections, Bytes key) {
         this.collections = collections;
         this.key = key;
     }
@@ -58,7 +58,7 @@ final class CollectionWriter {
     }
 
     /** What was planned, in order. */
-    List<Supplier<CompletionStage<?>>> calls() {
+    public List<Supplier<CompletionStage<?>>> calls() {
         return calls;
     }
 
@@ -76,14 +76,14 @@ final class CollectionWriter {
             if (!present.list().isEmpty()) {
                 calls.add(() -> popAll(collections.list(key)));
             }
-            inBatches(wanted.list(), Bytes::size, collections.list(key)::pushAllBack);
+            append(wanted.list());
         }
         if (wanted.has(DataType.SET)) {
             inBatches(
                     Sets.difference(otherElements(present), wanted.set()),
                     Bytes::size,
                     collections.set(key)::removeAll);
-            inBatches(Sets.difference(otherElements(wanted), present.set()), Bytes::size, collections.set(key)::addAll);
+            addMembers(Sets.difference(otherElements(wanted), present.set()));
         }
         if (wanted.has(DataType.MAP)) {
             Map<Bytes, Content<Bytes>> before = otherFields(present);
@@ -103,8 +103,7 @@ final class CollectionWriter {
      */
     void add(Content<Bytes> elements, DumpEntry.Part part, Predicate<Bytes> isLeftOut) {
         score(elements.sortedSet());
-        inBatches(
-                Sets.filter(elements.set(), name -> !isLeftOut.test(name)), Bytes::size, collections.set(key)::addAll);
+        addMembers(Sets.filter(elements.set(), name -> !isLeftOut.test(name)));
         put(Maps.filterKeys(Contents.fields(elements), name -> !isLeftOut.test(name)));
         if (elements.has(DataType.LIST)) {
             calls.add(
@@ -124,10 +123,7 @@ final class CollectionWriter {
                     null);
         }
         CollectionWriter rest = new CollectionWriter(collections, key);
-        rest.inBatches(
-                values.subList((int) Math.min(values.size(), size - offset), values.size()),
-                Bytes::size,
-                collections.list(key)::pushAllBack);
+        rest.append(values.subList((int) Math.min(values.size(), size - offset), values.size()));
         return EntryWriter.inOrder(rest.calls, Supplier::get);
     }
 
@@ -138,7 +134,22 @@ final class CollectionWriter {
                         : popAll(list).thenApply(_ -> true));
     }
 
-    private void score(Map<Bytes, Double> scores) {
+    public void addMembers(Collection<Bytes> members) {
+        inBatches(members, Bytes::size, collections.set(key)::addAll);
+    }
+
+    public void append(List<Bytes> values) {
+        inBatches(values, Bytes::size, collections.list(key)::pushAllBack);
+    }
+
+    public void putValues(Map<Bytes, Bytes> values) {
+        inBatches(
+                values.keySet(),
+                name -> name.size() + values.getOrDefault(name, Bytes.EMPTY).size(),
+                names -> hash().putAll(Maps.toMap(names, name -> values.getOrDefault(name, Bytes.EMPTY))));
+    }
+
+    public void score(Map<Bytes, Double> scores) {
         inBatches(
                 scores.entrySet().stream()
                         .map(each -> new Scored<>(each.getKey(), each.getValue()))
@@ -163,10 +174,7 @@ final class CollectionWriter {
             field.lastWrite().ifPresent(value -> values.put(name, value));
         });
         inBatches(Sets.difference(fields.keySet(), values.keySet()), Bytes::size, hash()::removeAll);
-        inBatches(
-                values.keySet(),
-                name -> name.size() + values.getOrDefault(name, Bytes.EMPTY).size(),
-                names -> hash().putAll(Maps.toMap(names, name -> values.getOrDefault(name, Bytes.EMPTY))));
+        putValues(values);
         fields.forEach((name, field) -> {
             if (field.has(DataType.COUNTER)) {
                 calls.add(() -> hash().increment(name, field.counter()));
@@ -204,6 +212,6 @@ final class CollectionWriter {
 
     private <T> void inBatches(
             Collection<T> items, ToLongFunction<T> sizeBytes, Function<List<T>, CompletionStage<?>> call) {
-        ElementBatches.of(items, sizeBytes, MAX_BYTES).forEach(batch -> calls.add(() -> call.apply(batch)));
+        ElementBatches.of(items, sizeBytes, CALL_BYTES).forEach(batch -> calls.add(() -> call.apply(batch)));
     }
 }

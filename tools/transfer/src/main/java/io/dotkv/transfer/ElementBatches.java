@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Splits the elements of a collection into the calls that write them. */
-public final class ElementBatches {
+final class ElementBatches {
     /** A call of the collections API takes no more. */
     static final int MAX_ELEMENTS = 1_000;
 
     private ElementBatches() {}
 
     /** Keeps the order. An element of more than {@code maxBytes} is alone in its batch. */
-    public static <T> List<List<T>> of(Collection<T> items, ToLongFunction<T> sizeBytes, long maxBytes) {
+    static <T> List<List<T>> of(Collection<T> items, ToLongFunction<T> sizeBytes, long maxBytes) {
         List<List<T>> batches = new ArrayList<>();
         long bytes = 0;
         for (T item : items) {

@@ -10,6 +10,7 @@ import io.dotkv.cli.api.Interruption;
 import io.dotkv.cli.input.BadLine;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
+import io.dotkv.transfer.LoadReport.Why;
 import io.dotkv.transfer.csv.CsvReadOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -217,11 +218,11 @@ public final class LoadCommand extends ConsoleCommand {
         new TransferReport(report.loaded())
                 .field("dryRun", dryRun)
                 .count("loaded", dryRun ? "good lines" : "loaded", report.loaded())
-                .count("failed", "failed", report.failed())
-                .count("badLines", "  bad lines", report.badLines())
-                .count("refused", "  refused", report.refused())
-                .count("notApplied", "  not applied", report.notApplied())
-                .count("unknown", "  unknown", report.unknown())
+                .count("failed", "failed", report.failed().total())
+                .count("badLines", "  bad lines", report.failed().count(Why.BAD_LINE))
+                .count("refused", "  refused", report.failed().count(Why.REFUSED))
+                .count("notApplied", "  not applied", report.failed().count(Why.NOT_APPLIED))
+                .count("unknown", "  unknown", report.failed().count(Why.UNKNOWN))
                 .field("stoppedAtLine", report.stoppedAtLine())
                 .time(report.nanos())
                 .count("perSecond", "per second", report.perSecond())
@@ -229,15 +230,15 @@ public final class LoadCommand extends ConsoleCommand {
     }
 
     private static int exitCode(LoadReport report) {
-        if (report.unknown() > 0) {
+        if (report.failed().count(Why.UNKNOWN) > 0) {
             return ExitCode.UNKNOWN_OUTCOME;
         }
         if (report.brokenInput().isPresent()) {
             return ExitCode.INTERNAL;
         }
-        if (report.notApplied() > 0 || report.stoppedAtLine() > 0) {
+        if (report.failed().count(Why.NOT_APPLIED) > 0 || report.stoppedAtLine() > 0) {
             return ExitCode.UNAVAILABLE;
         }
-        return report.failed() > 0 ? ExitCode.REFUSED : ExitCode.OK;
+        return report.failed().total() > 0 ? ExitCode.REFUSED : ExitCode.OK;
     }
 }

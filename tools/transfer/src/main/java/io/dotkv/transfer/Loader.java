@@ -5,6 +5,7 @@ import io.dotkv.cli.input.BadLine;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.transfer.LoadReport.Why;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,13 +37,10 @@ final class Loader {
     private final EntryWriter writer;
     private final ProgressLine watcher;
     private final Map<Bytes, Long> linesInFlight = new HashMap<>();
+    private final Tally<Why> failures = new Tally<>();
     private long bytesInFlight;
     private long startNanos;
     private long loaded;
-    private long badLines;
-    private long refused;
-    private long notApplied;
-    private long unknown;
     private long lastLoadedNanos;
     private long nextLine = 1;
     private long firstLostLine = Long.MAX_VALUE;
@@ -133,7 +131,7 @@ final class Loader {
 
     private synchronized void bad(Lines.Line line, String why) {
         nextLine++;
-        badLines++;
+        failures.add(Why.BAD_LINE);
         watcher.failed(line.number(), line.bytes(), why);
     }
 
@@ -197,10 +195,7 @@ final class Loader {
         long goOnAt = Math.max(settings.fromLine(), Math.min(nextLine, Math.min(firstInFlight, firstLostLine)));
         return new LoadReport(
                 loaded,
-                badLines,
-                refused,
-                notApplied,
-                unknown,
+                failures.copy(),
                 stopped || brokenInput.isPresent() ? goOnAt : 0,
                 brokenInput,
                 System.nanoTime() - startNanos);
@@ -216,9 +211,9 @@ final class Loader {
     private synchronized void failed(Lines.Line line, DumpEntry entry, long beganNanos, Throwable thrown) {
         int kind = thrown instanceof DotKvException failure ? ExitCode.of(failure) : ExitCode.UNKNOWN_OUTCOME;
         switch (kind) {
-            case ExitCode.UNAVAILABLE -> notApplied++;
-            case ExitCode.UNKNOWN_OUTCOME -> unknown++;
-            default -> refused++;
+            case ExitCode.UNAVAILABLE -> failures.add(Why.NOT_APPLIED);
+            case ExitCode.UNKNOWN_OUTCOME -> failures.add(Why.UNKNOWN);
+            default -> failures.add(Why.REFUSED);
         }
         watcher.failed(
                 line.number(),

@@ -33,10 +33,11 @@ public final class TransferReport {
     }
 
     /** The parts of the last count. */
-    public TransferReport parts(String name, Map<? extends Enum<?>, Long> counts) {
-        counts.forEach((part, count) ->
-                table.row("  " + part.name().toLowerCase(Locale.ROOT).replace('_', ' '), DisplayText.number(count)));
-        return field(name, counts);
+    public TransferReport parts(String name, Tally<?> tally) {
+        tally.counts()
+                .forEach((part, count) -> table.row(
+                        "  " + part.name().toLowerCase(Locale.ROOT).replace('_', ' '), DisplayText.number(count)));
+        return field(name, tally.counts());
     }
 
     public TransferReport time(long nanos) {

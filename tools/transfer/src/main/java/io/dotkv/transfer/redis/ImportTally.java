@@ -7,9 +7,9 @@ import io.dotkv.cli.format.Output;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.client.collections.CollectionKind;
 import io.dotkv.client.data.Bytes;
+import io.dotkv.transfer.Tally;
 import io.dotkv.transfer.TransferReport;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,8 +24,8 @@ final class ImportTally {
     private final Progress progress;
     private final long expectedKeys;
     private final long startNanos = System.nanoTime();
-    private final Map<CollectionKind, Long> imported = new EnumMap<>(CollectionKind.class);
-    private final Map<NotImported.Why, Long> skipped = new EnumMap<>(NotImported.Why.class);
+    private final Tally<CollectionKind> imported = new Tally<>();
+    private final Tally<NotImported.Why> skipped = new Tally<>();
     private final List<Map<String, Object>> listed = new ArrayList<>();
     private long elements;
     private long vanished;
@@ -39,7 +39,7 @@ final class ImportTally {
     }
 
     synchronized void imported(CollectionKind kind) {
-        imported.merge(kind, 1L, Long::sum);
+        imported.add(kind);
         showProgress();
     }
 
@@ -54,7 +54,7 @@ final class ImportTally {
     }
 
     synchronized void skipped(Bytes key, NotImported.Why why, String sentence) {
-        skipped.merge(why, 1L, Long::sum);
+        skipped.add(why);
         progress.say("key " + DisplayText.line(key) + " was not imported: " + sentence);
         if (listed.size() < MOST_LISTED) {
             Map<String, Object> entry = new LinkedHashMap<>();
@@ -85,34 +85,30 @@ final class ImportTally {
 
     synchronized void showProgress() {
         if (progress.isDue()) {
-            long done = sum(imported) + sum(skipped) + vanished;
+            long done = imported.total() + skipped.total() + vanished;
             progress.show(
                     done,
                     expectedKeys,
                     TransferReport.percent(done, expectedKeys)
-                            + String.format(Locale.ROOT, "%,d imported, %,d elements", sum(imported), elements)
-                            + (skipped.isEmpty() ? "" : ", " + DisplayText.number(sum(skipped)) + " skipped"));
+                            + String.format(Locale.ROOT, "%,d imported, %,d elements", imported.total(), elements)
+                            + (skipped.total() == 0 ? "" : ", " + DisplayText.number(skipped.total()) + " skipped"));
         }
-    }
-
-    private static long sum(Map<?, Long> counts) {
-        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Prints the result, and returns the exit code. */
     synchronized int finish(Output form) {
         progress.close();
-        new TransferReport(sum(imported))
+        new TransferReport(imported.total())
                 .field("complete", !isStopped())
-                .count("imported", "imported", sum(imported))
+                .count("imported", "imported", imported.total())
                 .parts("importedByKind", imported)
                 .count("elements", "elements", elements)
                 .count("vanished", "vanished", vanished)
-                .count("skipped", "skipped", sum(skipped))
+                .count("skipped", "skipped", skipped.total())
                 .parts("skippedByReason", skipped)
                 .field("skippedKeys", listed)
                 .time(System.nanoTime() - startNanos)
                 .print(console, form);
-        return isStopped() || skipped.isEmpty() ? stoppedWith : ExitCode.REFUSED;
+        return isStopped() || skipped.total() == 0 ? stoppedWith : ExitCode.REFUSED;
     }
 }

@@ -1,29 +1,35 @@
 package io.dotkv.transfer.redis;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.collections.CollectionKeys;
 import io.dotkv.client.collections.CollectionKind;
-import io.dotkv.client.collections.Scored;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.keys.Keys;
 import io.dotkv.client.keys.PutOptions;
-import io.dotkv.transfer.ElementBatches;
+import io.dotkv.transfer.CollectionWriter;
 import io.dotkv.transfer.redis.SourceKey.SourceItem;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Writes ordinary keys. Each is deleted first: a list would be doubled otherwise, and a string would be added to a
  * counter. A collection is visible while it is written, and is deleted again when a part of it cannot be taken.
  */
 final class OrdinaryTarget implements ImportTarget {
-
-    private static final int CALL_BYTES = 512 << 10;
 
     private final Keys<Bytes, Bytes> strings;
     private final CollectionKeys<Bytes, Bytes> collections;
@@ -55,13 +61,13 @@ final class OrdinaryTarget implements ImportTarget {
     private void fill(SourceKey key, List<SourceItem> first, IntConsumer counted) {
         int calls = 0;
         for (List<SourceItem> page = first; !page.isEmpty(); page = key.next()) {
-            for (List<SourceItem> part : ElementBatches.of(page, SourceItem::sizeBytes, CALL_BYTES)) {
-                add(key, part);
-                counted.accept(part.size());
+            for (Supplier<CompletionStage<?>> call : plan(key, page).calls()) {
+                await(call.get());
                 if (++calls == 1) {
                     expire(key);
                 }
             }
+            counted.accept(page.size());
         }
         if (calls > 1) {
             expire(key);
@@ -72,24 +78,33 @@ final class OrdinaryTarget implements ImportTarget {
         key.expiresAt().ifPresent(time -> collections.expire(key.name(), time));
     }
 
-    private void add(SourceKey key, List<SourceItem> items) {
-        Bytes name = key.name();
-        List<Bytes> firsts = items.stream().map(SourceItem::first).toList();
+    private CollectionWriter plan(SourceKey key, List<SourceItem> page) {
+        CollectionWriter writer = new CollectionWriter(collections.async(), key.name());
         switch (key.kind()) {
-            case SET -> collections.set(name).addAll(firsts);
-            case LIST -> collections.list(name).pushAllBack(firsts);
-            case HASH -> {
-                Map<Bytes, Bytes> fields = new LinkedHashMap<>();
-                items.forEach(item -> fields.put(item.first(), item.second()));
-                collections.hash(name, Codec.binary()).putAll(fields);
-            }
-            case SORTED_SET ->
-                collections
-                        .sortedSet(name)
-                        .addAll(items.stream()
-                                .map(item -> new Scored<>(item.first(), item.score()))
-                                .toList());
+            case SET -> writer.addMembers(Lists.transform(page, SourceItem::first));
+            case LIST -> writer.append(Lists.transform(page, SourceItem::first));
+            case HASH -> writer.putValues(byName(page, SourceItem::second));
+            case SORTED_SET -> writer.score(byName(page, SourceItem::score));
             case STRING -> throw new IllegalArgumentException("a string has no elements");
+        }
+        return writer;
+    }
+
+    private static <V> Map<Bytes, V> byName(List<SourceItem> page, Function<SourceItem, V> value) {
+        return page.stream().collect(ImmutableMap.toImmutableMap(SourceItem::first, value, (_, later) -> later));
+    }
+
+    private static void await(CompletionStage<?> call) {
+        try {
+            var _ = call.toCompletableFuture().get();
+        } catch (ExecutionException failed) {
+            Throwables.throwIfUnchecked(Objects.requireNonNull(failed.getCause()));
+            throw new IllegalStateException(failed);
+        } catch (InterruptedException _) {
+            call.toCompletableFuture().cancel(false);
+            Thread.currentThread().interrupt();
+            throw new UnknownOutcomeException(
+                    "the call was interrupted.", ErrorCode.CANCELLED, "INTERRUPTED", null, "");
         }
     }
 }
