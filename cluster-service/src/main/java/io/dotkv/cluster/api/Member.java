@@ -103,7 +103,7 @@ public record Member(
                 .withFormat(incarnation == other.incarnation ? Math.max(format, other.format) : winner.format);
         return order != 0 || accusers.equals(other.accusers)
                 ? merged
-                : merged.with(merged.boot, merged.sinceMillis, allAccusers(other));
+                : merged.with(merged.boot, merged.sinceMillis, allAccusers(other), merged.format);
     }
 
     /** Whether this knows something that the other record of the same member does not. */
@@ -124,7 +124,7 @@ public record Member(
         return all.stream().limit(MAX_ACCUSERS).toList();
     }
 
-    private Member with(int newBoot, long newSinceMillis, List<NodeId> newAccusers) {
+    private Member with(int newBoot, long newSinceMillis, List<NodeId> newAccusers, int newFormat) {
         return new Member(
                 node,
                 incarnation,
@@ -136,64 +136,33 @@ public record Member(
                 reason,
                 newSinceMillis,
                 newAccusers,
-                format);
+                newFormat);
+    }
+
+    private Member inState(long number, Health state, String noticer, String why, List<NodeId> accusing) {
+        return new Member(node, number, state, addresses, instance, boot, noticer, why, sinceMillis, accusing, format);
     }
 
     public Member withFormat(int newFormat) {
-        return newFormat == format
-                ? this
-                : new Member(
-                        node,
-                        incarnation,
-                        health,
-                        addresses,
-                        instance,
-                        boot,
-                        noticedBy,
-                        reason,
-                        sinceMillis,
-                        accusers,
-                        newFormat);
+        return newFormat == format ? this : with(boot, sinceMillis, accusers, newFormat);
     }
 
     public Member withBoot(int newBoot) {
-        return newBoot == boot ? this : with(newBoot, sinceMillis, accusers);
+        return newBoot == boot ? this : with(newBoot, sinceMillis, accusers, format);
     }
 
     /** The same with another health, for a reason; who suspects it is its accuser. */
     public Member withHealth(Health newHealth, NodeId noticer, String why) {
         List<NodeId> accuser = newHealth == Health.SUSPECT ? List.of(noticer) : List.of();
-        return new Member(
-                node,
-                incarnation,
-                newHealth,
-                addresses,
-                instance,
-                boot,
-                noticer.name(),
-                why,
-                sinceMillis,
-                accuser,
-                format);
+        return inState(incarnation, newHealth, noticer.name(), why, accuser);
     }
 
     public Member withIncarnation(long newIncarnation, String why) {
-        return new Member(
-                node,
-                newIncarnation,
-                Health.ALIVE,
-                addresses,
-                instance,
-                boot,
-                node.name(),
-                why,
-                sinceMillis,
-                List.of(),
-                format);
+        return inState(newIncarnation, Health.ALIVE, node.name(), why, List.of());
     }
 
     public Member since(long millis) {
-        return millis == sinceMillis ? this : with(boot, millis, accusers);
+        return millis == sinceMillis ? this : with(boot, millis, accusers, format);
     }
 
     /** Whether this suspicion has as many accusers as make a difference. */
@@ -205,18 +174,7 @@ public record Member(
      * The suspicion that a death becomes for an observer who only heard of it; nobody stands behind it as an accuser.
      */
     public Member asSuspicion() {
-        return new Member(
-                node,
-                incarnation,
-                Health.SUSPECT,
-                addresses,
-                instance,
-                boot,
-                noticedBy,
-                reason,
-                sinceMillis,
-                List.of(),
-                format);
+        return inState(incarnation, Health.SUSPECT, noticedBy, reason, List.of());
     }
 
     /** Where its cluster layer is; empty for a record that came without. */
