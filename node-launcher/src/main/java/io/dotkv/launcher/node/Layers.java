@@ -13,7 +13,6 @@ import io.dotkv.cluster.system.FileClusterStore;
 import io.dotkv.demo.DemoAgent;
 import io.dotkv.discovery.Discovery;
 import io.dotkv.gossip.api.Gossip;
-import io.dotkv.gossip.api.Peer;
 import io.dotkv.gossip.grpc.GossipGrpcService;
 import io.dotkv.gossip.grpc.GrpcGossipTransport;
 import io.dotkv.gossip.grpc.RemoteGossip;
@@ -22,7 +21,6 @@ import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
-import io.dotkv.net.HostPort;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.redis.pubsub.ExpiryEvents;
 import io.dotkv.replication.api.ClientApi;
@@ -51,9 +49,7 @@ import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import io.dotkv.telemetry.trace.Diagnostics;
-import io.dotkv.wire.identity.Identification;
 import io.grpc.BindableService;
-import io.grpc.Channel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +76,7 @@ final class Layers {
     private final NodeMetrics metrics;
     private final NodeAssembly assembly;
     private final ExchangeSettings exchange;
+    private final LayerChannels channels;
     private final PeerStorages peers;
     private final Diagnostics diagnostics;
     private final List<LayerService> services = new ArrayList<>();
@@ -103,6 +100,7 @@ final class Layers {
         ExchangeSettings defaults = ExchangeSettings.defaults();
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().exchangeBytes()));
+        this.channels = new LayerChannels(ports.channels(), this::self);
         this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange, settings.eventLoops());
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
@@ -146,7 +144,7 @@ final class Layers {
                 Optional.ofNullable(replication).map(_ -> diagnostics.requests()),
                 Optional.ofNullable(storage).map(local -> local::overview),
                 ports.clock());
-        return new ActivitySurvey(own, () -> Optional.ofNullable(lastView), this::replicationChannel, ports.clock());
+        return new ActivitySurvey(own, () -> Optional.ofNullable(lastView), channels::replication, ports.clock());
     }
 
     private void offer(BindableService service, Supplier<NodeIdentity> own) {
@@ -266,41 +264,18 @@ final class Layers {
     private void buildGossip() throws IOException {
         gossip = assembly.gossip(
                 settings.name().name(),
-                new GrpcGossipTransport(this::gossipChannel),
+                new GrpcGossipTransport(
+                        peer -> channels.gossip(Objects.requireNonNull(gossip).identity(), peer)),
                 new FileGenerationStore(settings.data()));
         metrics.observeGossip(gossip::statistics);
         offer(new GossipGrpcService(gossip), gossip::identity);
-    }
-
-    private Channel gossipChannel(Peer peer) {
-        NodeIdentity own = Objects.requireNonNull(gossip).identity();
-        // Peers that no cluster layer has named are not nodes of a cluster.
-        NodeIdentity meant = own.equals(NodeIdentity.UNKNOWN) ? own : own.withNode(peer.name());
-        return ports.channels().to(meant, peer.address(), Identifications.GOSSIP);
-    }
-
-    /** A call for a named member has cluster and node in its message, too. Any other needs a node of the cluster. */
-    private Channel clusterChannel(NodeIdentity meant, String address) {
-        return meant.node().isEmpty()
-                ? ports.channels().toAny(meant, address, Identifications.CLUSTER)
-                : ports.channels().to(meant, address, Identification.BY_HEADERS);
-    }
-
-    /** For a call whose message names nobody: the process is asked who it is before it gets the call. */
-    private Channel memberChannel(NodeIdentity meant, String address) {
-        return ports.channels().to(meant, address, Identifications.CLUSTER);
-    }
-
-    private Channel replicationChannel(NodeId node, String address) {
-        return ports.channels().to(self.withNode(node.name()), address, Identification.BY_HEADERS);
     }
 
     private void buildCluster() throws IOException {
         Gossip news = gossip != null
                 ? gossip
                 : new RemoteGossip(
-                        ports.channels()
-                                .toOwn(this::self, addressOf(settings.remote().gossip()), Identifications.GOSSIP),
+                        channels.ownGossip(settings.remote().gossip().orElseThrow()),
                         ports.scheduler(),
                         ports.random());
         FileClusterStore store = new FileClusterStore(
@@ -314,7 +289,7 @@ final class Layers {
                 settings.cluster(),
                 store,
                 news,
-                metrics.metered(new GrpcClusterTransport(this::clusterChannel, discovery::resolve)),
+                metrics.metered(new GrpcClusterTransport(channels::cluster, discovery::resolve)),
                 ports::secureBytes);
         follow(cluster);
         metrics.observeCluster(cluster, cluster::statistics);
@@ -325,7 +300,7 @@ final class Layers {
                         ports.clock(),
                         ports.planner(),
                         ports.channels()::mismatches,
-                        this::memberChannel),
+                        channels::member),
                 this::self);
     }
 
@@ -346,7 +321,7 @@ final class Layers {
                         .map(address -> peers.own(settings.name().name(), this::self, address.toString()));
         assembly.onClose(peers::close);
         LocalReplication local = assembly.replication(
-                members, own, peers, new GrpcPullPrompt(this::replicationChannel), settings.replication());
+                members, own, peers, new GrpcPullPrompt(channels::replication), settings.replication());
         replication = local;
         metrics.observeReplication(local::status, local::streams);
         if (settings.metrics().hasCanary()) {
@@ -370,7 +345,7 @@ final class Layers {
     /** Also without the Redis port: keys expire here that clients of other nodes want to hear of. */
     private void buildBus(Cluster members) {
         Bus own = new Bus(
-                new BusPorts(settings.name(), ports.clock(), ports.watches(), this::replicationChannel),
+                new BusPorts(settings.name(), ports.clock(), ports.watches(), channels::replication),
                 settings.memory().busBytes(),
                 settings.keyspaceEvents());
         bus = own;
@@ -388,7 +363,7 @@ final class Layers {
 
     private Cluster attach() {
         RemoteCluster attached = new RemoteCluster(
-                ports.channels().toOwn(this::self, addressOf(settings.remote().cluster()), Identifications.CLUSTER),
+                channels.ownCluster(settings.remote().cluster().orElseThrow()),
                 ports.clock(),
                 ports.scheduler(),
                 ports.random());
@@ -396,10 +371,6 @@ final class Layers {
         assembly.onStart(attached::start);
         assembly.onClose(attached::close);
         return attached;
-    }
-
-    private static String addressOf(Optional<HostPort> address) {
-        return address.orElseThrow().toString();
     }
 
     /** Whether the node leaves the cluster for good on its own wish, or did. */

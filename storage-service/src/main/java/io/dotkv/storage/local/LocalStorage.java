@@ -33,7 +33,6 @@ import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.ports.Workers;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
-import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.ChangeSignal;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
@@ -48,7 +47,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The local storage layer. Shards write the replicas, and any thread can read them.
@@ -71,6 +69,7 @@ public final class LocalStorage implements Storage {
     private final AssignedReplicas assigned;
     private final ReplicaWrites writes;
     private final ReadWorkers readers;
+    private final RowReads rowReads;
     private final SnapshotReads snapshotReads;
     private final PeriodicWork periodic;
     private final CopyGate copies;
@@ -119,6 +118,7 @@ public final class LocalStorage implements Storage {
         this.writes = new ReplicaWrites(quarantine, environment.clock());
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
         this.hints = new HintStore(engine, engineHealth, settings.maxHintBytes());
+        this.rowReads = new RowReads(readers, quarantine, closed::get);
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
         this.room = new RoomCheck(engine);
@@ -206,43 +206,7 @@ public final class LocalStorage implements Storage {
 
     private CompletionStage<Outcome<Row>> read(Requests.Read request) {
         copies.request();
-        return answer(state -> switch (state.find(request.key(), request.placement(), true)) {
-            case StorageState.NotTaken(Refusal refusal) -> refused(refusal);
-            case StorageState.Found found -> {
-                Outcome<Row> cached = readNow(found, request, true);
-                yield cached != null
-                        ? CompletableFuture.completedFuture(cached)
-                        : readers.answer(() -> {
-                            Outcome<Row> read = readNow(found, request, false);
-                            return read != null ? read : Outcome.refused(state.expired());
-                        });
-            }
-        });
-    }
-
-    private @Nullable Outcome<Row> readNow(StorageState.Found found, Requests.Read request, boolean cachedOnly) {
-        StorageState state = found.state();
-        try {
-            if (closed.get()) {
-                return Outcome.refused(state.stopping());
-            }
-            if (found.shard().isExpired(request.deadlineNanos())) {
-                return Outcome.refused(state.expired());
-            }
-            Row row = found.replica().read(request.key(), cachedOnly);
-            if (found.replica().knowsNothing()) {
-                return Outcome.refused(state.notHeld(found.replica().partition()));
-            }
-            return row == null ? null : Outcome.done(row);
-        } catch (DamagedRowException e) {
-            quarantine.note(e.key());
-            return Outcome.refused(state.damaged(e));
-        } catch (EngineException e) {
-            return Outcome.refused(
-                    closed.get()
-                            ? state.stopping()
-                            : state.refuse(Refusal.Reason.ENGINE_FAILED, String.valueOf(e.getMessage())));
-        }
+        return answer(state -> rowReads.read(state, request));
     }
 
     @Override

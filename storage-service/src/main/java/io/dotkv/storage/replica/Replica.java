@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica;
 
-import com.google.common.math.IntMath;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -68,12 +67,12 @@ public final class Replica {
     private final PeerFormats formats;
     private final GroupProposer proposer;
     private final ElementIndexes indexes;
+    private final ReplicaMemory memory;
     private final CommandRunner commands;
     private final ReadView readers;
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
-    private volatile long shareBytes;
     private boolean mustSync;
 
     /** The version of the agreed state in which this process got its boot; negative until then. */
@@ -107,6 +106,7 @@ public final class Replica {
         PeerProgress peers = new PeerProgress(formats);
         this.indexes = new ElementIndexes(rows, engine, store.keys());
         rows.staging().listen(indexes);
+        this.memory = new ReplicaMemory(rows, indexes, settings.summaryBytes());
         CollectionPorts collections = new CollectionPorts(rows, indexes, history, peers);
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
         this.expiry = new ExpirySweep(collections, commands.latches(), engine, store.keys());
@@ -248,14 +248,9 @@ public final class Replica {
         return expiry;
     }
 
-    /**
-     * The storage holds so many replicas, which share the memory for summaries of rows. Another share empties them, so
-     * the count is rounded up to a power of two. Any thread.
-     */
+    /** See {@link ReplicaMemory#share}. Any thread. */
     public void shareMemory(int replicas) {
-        rows.writes().shareMemory(replicas);
-        shareBytes = settings.summaryBytes() / IntMath.ceilingPowerOfTwo(replicas);
-        rows.staging().summaries().limit(shareBytes);
+        memory.share(replicas);
     }
 
     /** Whether it uses memory to walk around removed elements. */
@@ -263,14 +258,9 @@ public final class Replica {
         return indexes.hasGaps();
     }
 
-    /**
-     * Few replicas have collections with many removals. So half of the memory for gaps is for those that have some, and
-     * the other half lets each replica begin.
-     *
-     * @param shares how many replicas there are for each one with gaps
-     */
+    /** See {@link ReplicaMemory#shareGaps}. */
     public void shareGapMemory(int shares) {
-        indexes.limitGaps(shareBytes / 2 * (hasGaps() ? shares : 1));
+        memory.shareGaps(shares);
     }
 
     /** What happened with siblings here. Any thread. */

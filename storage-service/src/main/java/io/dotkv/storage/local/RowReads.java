@@ -1,0 +1,67 @@
+package io.dotkv.storage.local;
+
+import io.dotkv.kernel.Row;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.replica.Quarantine;
+import io.dotkv.storage.replica.store.DamagedRowException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads single rows: on the caller's thread if they are in memory, and otherwise by a reader. Any thread. */
+final class RowReads {
+    private final ReadWorkers readers;
+    private final Quarantine quarantine;
+    private final BooleanSupplier isClosed;
+
+    RowReads(ReadWorkers readers, Quarantine quarantine, BooleanSupplier isClosed) {
+        this.readers = readers;
+        this.quarantine = quarantine;
+        this.isClosed = isClosed;
+    }
+
+    CompletionStage<Outcome<Row>> read(StorageState state, Requests.Read request) {
+        return switch (state.find(request.key(), request.placement(), true)) {
+            case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
+            case StorageState.Found found -> {
+                Outcome<Row> cached = readNow(found, request, true);
+                yield cached != null
+                        ? CompletableFuture.completedFuture(cached)
+                        : readers.answer(() -> {
+                            Outcome<Row> read = readNow(found, request, false);
+                            return read != null ? read : Outcome.refused(state.expired());
+                        });
+            }
+        };
+    }
+
+    private @Nullable Outcome<Row> readNow(StorageState.Found found, Requests.Read request, boolean cachedOnly) {
+        StorageState state = found.state();
+        try {
+            if (isClosed.getAsBoolean()) {
+                return Outcome.refused(state.stopping());
+            }
+            if (found.shard().isExpired(request.deadlineNanos())) {
+                return Outcome.refused(state.expired());
+            }
+            Row row = found.replica().read(request.key(), cachedOnly);
+            if (found.replica().knowsNothing()) {
+                return Outcome.refused(state.notHeld(found.replica().partition()));
+            }
+            return row == null ? null : Outcome.done(row);
+        } catch (DamagedRowException e) {
+            quarantine.note(e.key());
+            return Outcome.refused(state.damaged(e));
+        } catch (EngineException e) {
+            return Outcome.refused(
+                    isClosed.getAsBoolean()
+                            ? state.stopping()
+                            : state.refuse(Refusal.Reason.ENGINE_FAILED, String.valueOf(e.getMessage())));
+        }
+    }
+}
