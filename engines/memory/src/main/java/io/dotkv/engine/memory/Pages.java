@@ -1,5 +1,6 @@
 package io.dotkv.engine.memory;
 
+import io.dotkv.engine.journal.table.HugePages;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -62,9 +63,7 @@ final class Pages {
 
     private void take(int count) {
         long bytes = (long) count * BYTES;
-        MemorySegment block = HugePages.ARE_SUPPORTED && bytes == HugePages.BYTES
-                ? hugePages.allocate()
-                : arena.allocate(bytes, Long.BYTES);
+        MemorySegment block = bytes == HugePages.BYTES ? hugePages.allocate(bytes) : arena.allocate(bytes, Long.BYTES);
         MemorySegment[] all = segments;
         if (taken + count >= all.length) {
             all = Arrays.copyOf(all, 2 * (taken + count));

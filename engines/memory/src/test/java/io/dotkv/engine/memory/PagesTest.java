@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.engine.journal.table.HugePages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.dotkv.engine.journal.table.HugePages;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
@@ -40,6 +41,7 @@ final class RowRing implements AutoCloseable {
     private static final VarHandle LONG = JAVA_LONG.varHandle();
 
     private final Arena arena = Arena.ofShared();
+    private final HugePages huge = new HugePages(arena);
     private final AtomicReferenceArray<MemorySegment> pages;
     private final long buckets;
     private volatile @Nullable MemorySegment index;
@@ -130,18 +132,23 @@ final class RowRing implements AutoCloseable {
         if (size > rest) {
             oldest = Math.max(oldest, position + PAGE_BYTES - ringBytes());
             if (pages.get(pageNumberOf(position)) == null) {
-                pages.set(pageNumberOf(position), arena.allocate(PAGE_BYTES, Long.BYTES));
+                pages.set(pageNumberOf(position), allocate(PAGE_BYTES));
             }
         }
         head = position + size;
         return position;
     }
 
+    /** A small ring would leave most of a huge page unused. */
+    private MemorySegment allocate(long bytes) {
+        return ringBytes() < 2 * HugePages.BYTES ? arena.allocate(bytes, BUCKET_BYTES) : huge.allocate(bytes);
+    }
+
     /** A bucket has at most one living slot with a tag, so no older value of a key can come to light. */
     private void publish(int hash, long position) {
         MemorySegment slots = index;
         if (slots == null) {
-            slots = arena.allocate(buckets * BUCKET_BYTES, BUCKET_BYTES);
+            slots = allocate(buckets * BUCKET_BYTES);
             index = slots;
         }
         long bucket = bucketOf(hash);

@@ -20,6 +20,9 @@ final class Entries {
     /** The address of no entry, below all others. */
     static final int NONE = 0;
 
+    /** Is set in the first field of an entry when a newer entry has its key. Addresses never have this bit. */
+    private static final int SUPERSEDED = Integer.MIN_VALUE;
+
     private static final int HEADER_AT = Integer.BYTES;
     private static final int KEY_AT = HEADER_AT + EncodedBatch.HEADER_BYTES;
     private static final int IN_PAGE = PAGE_BYTES - 1;
@@ -51,6 +54,9 @@ final class Entries {
             pages = more;
         }
         page(address).set(JAVA_INT_UNALIGNED, address & IN_PAGE, previous);
+        if (previous != NONE) {
+            page(previous).set(JAVA_INT_UNALIGNED, previous & IN_PAGE, previous(previous) | SUPERSEDED);
+        }
         for (int at = address + HEADER_AT, from = offset; at < end; ) {
             int piece = Math.min(end - at, PAGE_BYTES - (at & IN_PAGE));
             MemorySegment.copy(batch, from, page(at), JAVA_BYTE, at & IN_PAGE, piece);
@@ -61,7 +67,12 @@ final class Entries {
     }
 
     int previous(int address) {
-        return page(address).get(JAVA_INT_UNALIGNED, address & IN_PAGE);
+        return page(address).get(JAVA_INT_UNALIGNED, address & IN_PAGE) & ~SUPERSEDED;
+    }
+
+    /** Whether the key has a newer entry, which need not be published yet. */
+    boolean isSuperseded(int address) {
+        return (page(address).get(JAVA_INT_UNALIGNED, address & IN_PAGE) & SUPERSEDED) != 0;
     }
 
     boolean isValue(int address) {

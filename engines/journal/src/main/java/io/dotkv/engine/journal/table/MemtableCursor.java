@@ -98,7 +98,7 @@ final class MemtableCursor {
             return null;
         }
         byte[] key = table.entries().key(first);
-        address = table.find(key, state);
+        address = table.entries().isSuperseded(first) ? table.find(key, state) : first;
         isValue = table.entries().isValue(address) && deleted.addressOver(key) < address;
         return key;
     }

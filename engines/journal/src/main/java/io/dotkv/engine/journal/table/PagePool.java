@@ -14,7 +14,8 @@ import java.util.Map;
 /**
  * Pages of memory off the heap. They are taken from the system when they are first needed, and then reused, which
  * spares the page faults. Pages beyond the usual need come in small chunks, each of which goes back to the system when
- * all its pages are returned. So does the first chunk, once the pool is closed. Any thread.
+ * all its pages are returned. So does the first chunk, once the pool is closed. A large first chunk lies in
+ * {@link HugePages}. Any thread.
  */
 public final class PagePool implements AutoCloseable {
     static final int PAGE_BITS = 17;
@@ -35,6 +36,7 @@ public final class PagePool implements AutoCloseable {
 
     private static final class Chunk {
         final Arena arena = Arena.ofShared();
+        final HugePages huge = new HugePages(arena);
         final Deque<MemorySegment> free = new ArrayDeque<>();
         final long mostPages;
         int pages;
@@ -51,7 +53,8 @@ public final class PagePool implements AutoCloseable {
             if (!free.isEmpty()) {
                 return free.pop();
             }
-            MemorySegment page = arena.allocate(PAGE_BYTES, Long.BYTES);
+            MemorySegment page =
+                    mostPages <= CHUNK_PAGES ? arena.allocate(PAGE_BYTES, Long.BYTES) : huge.allocate(PAGE_BYTES);
             pages++;
             return page;
         }

@@ -1,4 +1,4 @@
-package io.dotkv.engine.memory;
+package io.dotkv.engine.journal.table;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -20,9 +20,10 @@ import java.lang.invoke.MethodHandle;
  * reserved memory as used. One thread at a time.
  */
 @SuppressWarnings("restricted")
-final class HugePages {
-    static final long BYTES = 2 << 20;
-    static final boolean ARE_SUPPORTED = System.getProperty("os.name", "").equals("Linux");
+public final class HugePages {
+    public static final long BYTES = 2 << 20;
+    private static final boolean ARE_SUPPORTED =
+            System.getProperty("os.name", "").equals("Linux");
 
     private static final long LEAST_RESERVATION_BYTES = 64 << 20;
     private static final long MOST_RESERVATION_BYTES = 1 << 30;
@@ -36,7 +37,7 @@ final class HugePages {
     private long reservedBytes;
 
     /** @param arena whose close gives all blocks back */
-    HugePages(Arena arena) {
+    public HugePages(Arena arena) {
         this.arena = arena;
     }
 
@@ -55,14 +56,22 @@ final class HugePages {
         }
     }
 
-    /** So many {@link #BYTES}, aligned to that size. Ordinary pages where the system declines. */
-    MemorySegment allocate() {
-        if (unused.byteSize() == 0) {
-            unused = reserve(Math.clamp(reservedBytes, LEAST_RESERVATION_BYTES, MOST_RESERVATION_BYTES));
+    /**
+     * A block of zeros, which has ordinary pages where the system declines.
+     *
+     * @param bytes a multiple of 64. Blocks follow each other, so blocks of {@link #BYTES} are aligned to that size
+     */
+    public MemorySegment allocate(long bytes) {
+        if (!ARE_SUPPORTED) {
+            return arena.allocate(bytes, Long.BYTES);
+        }
+        if (unused.byteSize() < bytes) {
+            unused = reserve(
+                    Math.max(bytes, Math.clamp(reservedBytes, LEAST_RESERVATION_BYTES, MOST_RESERVATION_BYTES)));
             reservedBytes += unused.byteSize();
         }
-        MemorySegment block = unused.asSlice(0, BYTES);
-        unused = unused.asSlice(BYTES);
+        MemorySegment block = unused.asSlice(0, bytes);
+        unused = unused.asSlice(bytes);
         return block;
     }
 
