@@ -32,8 +32,11 @@ public final class StagedWrites {
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, NodeId> origins = new HashMap<>();
     private long bytes;
+    private boolean isOrdered = true;
 
-    public synchronized void add(Write write) {
+    /** @param isAtOnlyShard whether the cluster is one node, and that has one shard */
+    public synchronized void add(Write write, boolean isAtOnlyShard) {
+        isOrdered &= isAtOnlyShard;
         writes.add(write);
         origins.put(write.command.key(), write.origin);
         bytes += write.command.sizeBytes() + write.execution.weightBytes();
@@ -47,6 +50,11 @@ public final class StagedWrites {
     /** In the order in which they were made. */
     public synchronized List<Write> all() {
         return List.copyOf(writes);
+    }
+
+    /** Whether no later change can survive a fault without these, because one journal takes all of them in order. */
+    public synchronized boolean isOrdered() {
+        return isOrdered;
     }
 
     /** Whether they are to be committed before the transaction goes on, which bounds their memory. */

@@ -93,7 +93,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             case CommandEffect.Pause(long nanos) -> pause(nanos);
             case CommandEffect.Spread spread -> spread(spread);
             case CommandEffect.Stage(StagedWrites.Write write) ->
-                Objects.requireNonNull(operation.staged()).add(write);
+                Objects.requireNonNull(operation.staged()).add(write, targets.isSingleShard());
             case CommandEffect.Answer(List<Result<Executed>> results) ->
                 reply(result, new Result.Done<>(results), sizeBytes);
         }

@@ -220,7 +220,7 @@ class CommandCoordinationTest {
 
     private static StagedWrites stagedAt(NodeId node) {
         StagedWrites staged = new StagedWrites();
-        staged.add(new StagedWrites.Write(Command.of(Verbs.named("incr"), Key.of("a")), ID, node, CHANGE));
+        staged.add(new StagedWrites.Write(Command.of(Verbs.named("incr"), Key.of("a")), ID, node, CHANGE), false);
         return staged;
     }
 

@@ -105,6 +105,17 @@ class ProgramsTest {
     }
 
     @Test
+    void aQuorumHasTheWritesBeforeABarrierWhenTheScriptGoesOn() {
+        CompletionStage<Reply> script = first.script(
+                KEYS,
+                keyspace -> each(keyspace, "incr", KEYS)
+                        .thenCompose(_ -> keyspace.barrier())
+                        .thenApply(_ -> Reply.of(leastCopies())));
+
+        assertThat(c.await(script)).isIn(Reply.of(2), Reply.of(3));
+    }
+
+    @Test
     void theStagedWritesOfAReplicaThatDiesAreMadeAgainAtAnother() {
         assertThat(incrementAllAnd(() -> c.node("n2").kill())).isEqualTo(Reply.of(1));
         c.node("n2").start();

@@ -59,6 +59,11 @@ public interface Keyspace {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Makes sure that no later change survives a fault without the changes so far. It may have to {@link #settle}. */
+    default CompletionStage<Void> barrier() {
+        return settle();
+    }
+
     /**
      * Keeps an effect until the changes so far are durable. If this returns false, {@link #settle} and then run the
      * effect.

@@ -170,6 +170,11 @@ final class LatchedRun {
         }
 
         @Override
+        public CompletionStage<Void> barrier() {
+            return inOrder(false, () -> unsettled.staged().isOrdered() ? settled : settleMidway());
+        }
+
+        @Override
         public boolean holdBack(Supplier<CompletionStage<?>> effect, long sizeBytes) {
             synchronized (LatchedRun.this) {
                 boolean hasRoom = !isOver && !unsettled.isFull();

@@ -83,7 +83,7 @@ final class CopyCommands {
             }
             return requireOneKind(source, keyspace)
                     .thenCompose(_ -> copyAll(source, both.getLast().key(), keyspace))
-                    .thenCompose(_ -> keyspace.settle())
+                    .thenCompose(_ -> keyspace.barrier())
                     .thenCompose(_ -> keyspace.require(Command.of(Verbs.DEL, source.key())))
                     .thenApply(_ -> Reply.of(1));
         });
@@ -148,7 +148,7 @@ final class CopyCommands {
                     .thenCompose(isMember -> ReplyParts.number(isMember) == 0 || source.equals(target)
                             ? CompletableFuture.completedFuture(isMember)
                             : keyspace.require(Command.of(Verbs.SADD, target, member))
-                                    .thenCompose(_ -> keyspace.settle())
+                                    .thenCompose(_ -> keyspace.barrier())
                                     .thenCompose(_ -> keyspace.require(Command.of(Verbs.SREM, source, member)))
                                     .thenApply(_ -> isMember));
         });
