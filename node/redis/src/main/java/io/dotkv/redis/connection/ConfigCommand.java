@@ -1,4 +1,5 @@
 package io.dotkv.redis.connection;
+import io.dotkv.redis.session.Session;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
@@ -18,7 +19,7 @@ record ConfigCommand(List<ConfigParameter> parameters) {
 
     Subcommands subcommands() {
         Subcommands all = new Subcommands("config");
-        all.add("GET <pattern> ...", 1, MAX_WORDS, (_, patterns) -> get(patterns));
+        all.add("GET <pattern> ...", 1, MAX_WORDS, (client, patterns) -> get(client.session(), patterns));
         all.addLater(
                 "SET <parameter> <value>",
                 2,
@@ -34,11 +35,11 @@ record ConfigCommand(List<ConfigParameter> parameters) {
         return Glob.matches(Bytes.utf8(Subcommands.text(pattern).toLowerCase(Locale.ROOT)), Bytes.utf8(name));
     }
 
-    private Reply get(List<Bytes> patterns) {
+    private Reply get(Session session, List<Bytes> patterns) {
         Map<String, Reply> found = new TreeMap<>();
         parameters.stream()
                 .filter(each -> patterns.stream().anyMatch(pattern -> matches(pattern, each.name())))
-                .forEach(each -> found.put(each.name(), Reply.text(each.value())));
+                .forEach(each -> found.put(each.name(), Reply.text(each.value(session))));
         return ConnectionCommands.mapOf(found);
     }
 

@@ -13,6 +13,11 @@ public interface ConfigParameter {
 
     String value();
 
+    /** The value for a session, which can depend on the database that the session has selected. */
+    default String value(Session session) {
+        return value();
+    }
+
     /** Carries out {@code CONFIG SET}. */
     default CompletionStage<Reply> set(Session session, String value) {
         throw new CommandException(
