@@ -34,7 +34,7 @@ final class ContentParser {
 
     /** By their numbers in the API, which count from 1. */
     private static final List<String> TYPES =
-            List.of("REGISTER LAST_WRITE COUNTER SET REMOVE_WINS_SET FLAG DISABLE_WINS_FLAG MAP SORTED_SET LIST"
+            List.of("REGISTER LAST_WRITE COUNTER SET REMOVE_WINS_SET FLAG DISABLE_WINS_FLAG MAP SORTED_SET LIST STREAM"
                     .split(" ", -1));
 
     private static final String IN_FIELD =

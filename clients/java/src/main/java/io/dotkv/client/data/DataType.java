@@ -23,5 +23,7 @@ public enum DataType {
     /** A list. */
     LIST,
     /** A type of a newer node. */
-    UNKNOWN
+    UNKNOWN,
+    /** A stream. */
+    STREAM
 }

@@ -69,6 +69,7 @@ public final class ContentMessages {
             case MAP -> content.hasMap();
             case SORTED_SET -> content.hasSortedSet();
             case LIST -> content.hasList();
+            case STREAM -> content.getLargeList().contains(io.dotkv.proto.replication.v1.DataType.STREAM);
             case UNKNOWN -> false;
         });
         return Collections.unmodifiableSet(types);
@@ -113,6 +114,7 @@ public final class ContentMessages {
             case MAP -> DataType.MAP;
             case SORTED_SET -> DataType.SORTED_SET;
             case LIST -> DataType.LIST;
+            case STREAM -> DataType.STREAM;
             case DATA_TYPE_UNSPECIFIED, UNRECOGNIZED -> DataType.UNKNOWN;
         };
     }
