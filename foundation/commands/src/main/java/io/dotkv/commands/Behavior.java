@@ -21,6 +21,8 @@ enum Behavior {
     POPS(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Replicas give back a second attempt of an increment of an integer, but not of a score. */
     ADDS_TO_SCORE(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
+    /** Changes a stream for its readers. Another replica would choose another id, or overwrite a shared record. */
+    APPENDS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
     /** Takes or releases a latch, and does nothing else. */
     LATCHES(Effect.READ, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.IGNORED);
 

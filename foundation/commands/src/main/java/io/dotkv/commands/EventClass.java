@@ -10,7 +10,9 @@ public enum EventClass {
     SET('s'),
     HASH('h'),
     ZSET('z'),
-    EXPIRED('x');
+    EXPIRED('x'),
+    EVICTED('e'),
+    STREAM('t');
 
     private final char letter;
 

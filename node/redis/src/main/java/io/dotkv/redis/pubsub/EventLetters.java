@@ -9,7 +9,7 @@ public final class EventLetters {
     static final char KEYSPACE = 'K';
     static final char KEYEVENT = 'E';
 
-    /** What {@code A} stands for. The last three are evictions, streams and modules, which never happen here. */
+    /** What {@code A} stands for. The last one is for modules, which have no events here. */
     private static final String CLASSES = "g$lshzxetd";
 
     private EventLetters() {}
