@@ -93,7 +93,7 @@ class ConnectionCommandsTest {
                 .contains("redis_version:7.", "tcp_port:" + client.socket().getPort(), "loading:0");
         assertThat(client.text("INFO", "cluster")).isEqualTo("# Cluster\r\ncluster_enabled:0\r\n");
         assertThat(client.call("CONFIG", "GET", "APPENDO*", "databases", "dir"))
-                .isEqualTo(List.of("appendonly", "no", "databases", "2"));
+                .isEqualTo(List.of("appendonly", "no", "databases", "16"));
         assertThat(client.text("COMMAND", "INFO", "echo", "nothing"))
                 .isEqualTo("[[echo, 2, [], 0, 0, 0, [], [], [], []], null]");
         assertThat(client.call("COMMAND", "LIST", "FILTERBY", "PATTERN", "ech*"))

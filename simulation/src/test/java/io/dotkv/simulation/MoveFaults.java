@@ -357,6 +357,7 @@ public final class MoveFaults {
                 state.acceptors(),
                 state.retirements(),
                 state.moves(),
-                state.access()));
+                state.access(),
+                state.settings()));
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.cluster.api;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -58,6 +59,11 @@ public final class Agreement {
     /** 32 random bytes that authenticate contexts; shown to nobody. */
     public Bytes clusterKey() {
         return state.clusterKey();
+    }
+
+    /** The strict database, and the limits of caches. */
+    public KeyspaceSettings settings() {
+        return state.settings().value();
     }
 
     /** Which nodes hold which partition. */

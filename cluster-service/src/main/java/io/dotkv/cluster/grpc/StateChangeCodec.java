@@ -10,7 +10,10 @@ import io.dotkv.cluster.api.state.LayoutChange;
 import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.RetirementChange;
+import io.dotkv.cluster.api.state.SettingsChange;
+import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.cluster.register.format.SettingsFormat;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
@@ -54,6 +57,11 @@ final class StateChangeCodec {
                 request.getSetAccessBuilder()
                         .setRevision(wanted.revision())
                         .setPolicy(ByteString.copyFrom(wanted.policy().array()));
+            case SettingsChange(SettingsRecord wanted) ->
+                request.getSetSettingsBuilder()
+                        .setRevision(wanted.revision())
+                        .setSettings(ByteString.copyFrom(
+                                SettingsFormat.encode(wanted.value()).array()));
             case StateChange.Nothing _ -> request.setNothing(Nothing.getDefaultInstance());
         }
         return request.build();
@@ -173,6 +181,11 @@ final class StateChangeCodec {
                 new AccessChange(new AccessRecord(
                         request.getSetAccess().getRevision(),
                         Bytes.wrap(request.getSetAccess().getPolicy().toByteArray())));
+            case SET_SETTINGS ->
+                new SettingsChange(new SettingsRecord(
+                        request.getSetSettings().getRevision(),
+                        SettingsFormat.decode(Bytes.wrap(
+                                request.getSetSettings().getSettings().toByteArray()))));
             case NOTHING -> new StateChange.Nothing();
             case OPEN_RETIREMENT -> decode(request.getOpenRetirement());
             case ABORT_RETIREMENT -> decode(request.getAbortRetirement(), RetirementChange.Abort::new);

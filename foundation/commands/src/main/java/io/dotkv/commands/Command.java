@@ -54,6 +54,11 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) {
         return verb.behavior(arguments) == Behavior.LATCHES;
     }
 
+    /** Whether only nodes with {@link io.dotkv.kernel.Feature#REDIS_FAMILIES} understand it, or what it writes. */
+    public boolean isNew() {
+        return Verbs.isNew(verb) || TransferVerbs.namesNewData(verb, arguments);
+    }
+
     /** The keyspace notifications for the change that this command has made. */
     public List<KeyEvent> events(Executed executed) {
         return verb.events().of(arguments, executed);

@@ -13,6 +13,7 @@ import io.dotkv.kernel.collections.Scores;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,16 @@ final class TransferVerbs {
     }
 
     private TransferVerbs() {}
+
+    /** Whether a command is a transfer of a stream, or of a field with an expiry, which stands in its rank. */
+    static boolean namesNewData(Verb verb, List<Bytes> words) {
+        String kind = ALL.contains(verb) && !words.isEmpty() ? Argument.shown(words.getFirst()) : "";
+        return kind.equals("STREAM")
+                || (kind.equals("HASH")
+                        && verb.equals(Verbs.LOAD)
+                        && IntStream.iterate(4, at -> at < words.size(), at -> at + 3)
+                                .anyMatch(at -> !words.get(at).isEmpty()));
+    }
 
     private static Kind kindOf(Bytes word) {
         try {

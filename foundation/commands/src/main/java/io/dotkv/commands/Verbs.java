@@ -1,6 +1,7 @@
 package io.dotkv.commands;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -60,6 +61,9 @@ public final class Verbs {
 
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
+    /** The verbs that a cluster refuses until it is upgraded, because nodes of format 4 do not know them. */
+    private static final LinkedHashSet<Verb> NEW = new LinkedHashSet<>();
+
     static {
         Stream.of(
                         List.of(HOLD, HOLD_TAG, HOLD_COMMON, TRY_HOLD, RENEW, RENEW_TAG),
@@ -78,6 +82,8 @@ public final class Verbs {
                         ScanVerbs.ALL)
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
+        // A new family goes here, with NEW.addAll.
+        NEW.forEach(verb -> BY_NAME.put(verb.name(), verb));
     }
 
     // The verbs of which other modules make commands.
@@ -128,6 +134,10 @@ public final class Verbs {
     /** The same for a name that the code knows. */
     public static Verb named(String name) {
         return Objects.requireNonNull(find(name), name);
+    }
+
+    static boolean isNew(Verb verb) {
+        return NEW.contains(verb);
     }
 
     public static List<Verb> all() {

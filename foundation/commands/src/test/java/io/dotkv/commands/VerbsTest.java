@@ -206,4 +206,16 @@ class VerbsTest {
         assertThat(key.text("llen")).isEqualTo("17");
         assertThat(editOf(key.value, "ltrim", 1, 0).clears()).isTrue();
     }
+
+    /** A verb outside the new families is sent to nodes of format 4, which take an unknown one for a malformed call. */
+    @Test
+    void onlyTheVerbsOfFormat4AndThoseOfSharedCommandsPassTheUpgradeGate() {
+        assertThat(Verbs.all().stream().filter(verb -> !Verbs.isNew(verb)))
+                .as("a new verb belongs to Verbs.NEW")
+                .hasSize(114);
+        assertThat(Stream.of(".describe STREAM", ".load HASH 1 0 a  1 b time 2").map(VerbsTest::commandOf))
+                .allMatch(Command::isNew);
+        assertThat(Stream.of(".describe", "set STREAM", ".load HASH 1 0 a  1").map(VerbsTest::commandOf))
+                .noneMatch(Command::isNew);
+    }
 }

@@ -21,7 +21,11 @@ public enum Feature {
     /** A pull can tell the id of a write with neither its row nor its key. */
     IDS_WITHOUT_KEYS(5),
     /** The preferred replica for commands depends on the partition, and replicas take the calls that go with that. */
-    SHARED_COMMANDS(5);
+    SHARED_COMMANDS(5),
+    /**
+     * Numbered databases, their agreed settings, and the verbs and kinds of data that format 4 lacks, such as streams.
+     */
+    REDIS_FAMILIES(5);
 
     /** The format of this release. */
     public static final int CURRENT_FORMAT = 5;

@@ -12,7 +12,7 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     /** The most bytes of a strict key, whose row has a prefix before it. */
     public static final int MAX_STRICT_BYTES = 4000;
 
-    /** Keys that begin with these bytes belong to internal rows. Clients cannot use them. */
+    /** Keys that begin with these bytes belong to internal rows, or to {@linkplain DatabaseKeys other databases}. */
     public static final Bytes RESERVED = Bytes.wrap(new byte[] {(byte) 0xff, 0, 'd', 'k', 'v', 0});
 
     public Key {
@@ -29,6 +29,11 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     /** Whether the key begins with {@link #RESERVED}. */
     public boolean isReserved() {
         return bytes.startsWith(RESERVED);
+    }
+
+    /** Whether the key is reserved, and names no key of a database. Clients cannot use such a key. */
+    public boolean isInternal() {
+        return isReserved() && (DatabaseKeys.databaseOf(bytes) == 0 || bytes.length() == DatabaseKeys.PREFIX_BYTES);
     }
 
     @Override

@@ -89,6 +89,7 @@ final class Layers {
     private @Nullable LocalReplication replication;
     private @Nullable ClientApi clientApi;
     private @Nullable Bus bus;
+    private @Nullable Cluster followed;
 
     /** @param fatal is told when the process cannot go on */
     Layers(NodeSettings settings, Ports ports, NodeMetrics metrics, Consumer<Throwable> fatal) {
@@ -164,6 +165,7 @@ final class Layers {
     }
 
     private void follow(Cluster members) {
+        followed = members;
         var _ = members.watch(view -> {
             self = view.identity();
             lastView = view;
@@ -214,6 +216,11 @@ final class Layers {
     /** Of a process with the replication layer. */
     Bus bus() {
         return Objects.requireNonNull(bus);
+    }
+
+    /** Of a process with the replication layer. */
+    Cluster members() {
+        return Objects.requireNonNull(followed);
     }
 
     /** How many replicas a key has. */

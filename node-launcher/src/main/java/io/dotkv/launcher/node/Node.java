@@ -285,7 +285,7 @@ final class Node {
 
     /** Whether it serves and coordinates writes, all its replicas vote, and it knows that these members are alive. */
     CompletionStage<Boolean> isReadyWith(Set<String> members) {
-        return isServing(layers.replication()) ? layers.isReadyWith(members) : CompletableFuture.completedStage(false);
+        return isServing() ? layers.isReadyWith(members) : CompletableFuture.completedStage(false);
     }
 
     /** The fatal error, if there was one. */
@@ -301,7 +301,7 @@ final class Node {
     }
 
     private void watchHealth() {
-        boolean now = isServing(layers.replication()) && pod.stream().allMatch(PodSupervisor::isReady);
+        boolean now = isServing() && pod.stream().allMatch(PodSupervisor::isReady);
         if (now != serving) {
             serving = now;
             server.setServing(now);
@@ -310,6 +310,10 @@ final class Node {
         if (!stopping.get()) {
             ports.scheduler().schedule(this::watchHealth, HEALTH_NANOS);
         }
+    }
+
+    private boolean isServing() {
+        return isServing(layers.replication()) && redis.stream().allMatch(RedisServices::isReady);
     }
 
     static boolean isServing(@Nullable LocalReplication replication) {

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.ClusterSettings;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.discovery.DiscoverySettings;
 import io.dotkv.discovery.Seed;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -115,6 +117,8 @@ record NodeSettings(
                     "layout",
                     (layout.moves().isAutomatic() ? LayoutOptions.Mode.AUTO : LayoutOptions.Mode.MANUAL).toString());
             shared.put("rebalance-after", layout.moves().afterNanos() / 1_000_000 + "ms");
+            redis.ifPresent(port -> port.strictDatabase()
+                    .ifPresent(number -> shared.put("redis-strict-database", KeyspaceSettings.shown(number))));
             shared.put("sloppy", Boolean.toString(requests.isSloppy()));
             shared.put("max-value-bytes", Integer.toString(requests.maxValueBytes()));
             shared.put(
@@ -205,8 +209,8 @@ record NodeSettings(
      */
     record Joining(DiscoverySettings discovery, int expect, boolean isJoinOnly) {}
 
-    /** @param level of the commands in database 0 */
-    record RedisChoice(HostPort listen, Consistency level, boolean runsScripts) {}
+    /** @param level of the commands in the available databases */
+    record RedisChoice(HostPort listen, Consistency level, boolean runsScripts, OptionalInt strictDatabase) {}
 
     /** Addresses of layers of this node that run in other processes. */
     record Remote(Optional<HostPort> storage, Optional<HostPort> gossip, Optional<HostPort> cluster) {}

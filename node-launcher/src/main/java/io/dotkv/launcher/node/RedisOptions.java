@@ -2,10 +2,12 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.pubsub.EventLetters;
 import io.dotkv.replication.api.Consistency;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,9 +26,8 @@ final class RedisOptions {
             names = "--redis-consistency",
             paramLabel = "LEVEL",
             defaultValue = "quorum",
-            description =
-                    "Level of Redis commands in database 0: one, two, quorum, all, local_quorum. With one, a node "
-                            + "that is cut off goes on. Default: ${DEFAULT-VALUE}.")
+            description = "Level of Redis commands outside the strict database: one, two, quorum, all, local_quorum. "
+                    + "With one, a node " + "that is cut off goes on. Default: ${DEFAULT-VALUE}.")
     private Consistency level = Consistency.QUORUM;
 
     @Option(
@@ -41,6 +42,24 @@ final class RedisOptions {
             fallbackValue = "true",
             description = "Refuse Lua scripts, so that the native library of LuaJIT is never loaded.")
     private boolean noScripts;
+
+    @Option(
+            names = "--redis-strict-database",
+            paramLabel = "N|none",
+            description =
+                    "Number of the Redis database with the strict keys: 1 to 15, or none. A changed value moves it "
+                            + "for the whole cluster. Default: what the cluster has agreed on, at first 1.")
+    private @Nullable String strictDatabase;
+
+    private OptionalInt strictDatabase() {
+        if (strictDatabase == null) {
+            return OptionalInt.empty();
+        }
+        UsageException.refuse(
+                !strictDatabase.matches("[1-9]|1[0-5]|none"), "--redis-strict-database is 1 to 15, or none");
+        return OptionalInt.of(
+                strictDatabase.equals("none") ? KeyspaceSettings.NO_STRICT_DATABASE : Integer.parseInt(strictDatabase));
+    }
 
     String keyspaceEvents() {
         try {
@@ -57,6 +76,6 @@ final class RedisOptions {
         }
         UsageException.refuse(!runsReplication, "--redis is for the process that runs the replication layer");
         security.requireProtected("--redis", listen);
-        return Optional.of(new NodeSettings.RedisChoice(listen, level, !noScripts));
+        return Optional.of(new NodeSettings.RedisChoice(listen, level, !noScripts, strictDatabase()));
     }
 }

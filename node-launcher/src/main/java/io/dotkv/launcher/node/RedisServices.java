@@ -1,5 +1,6 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.ConfigParameter;
@@ -7,6 +8,7 @@ import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.SettingsRegister;
 import io.dotkv.redis.keys.DataCommands;
 import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
@@ -45,6 +47,7 @@ final class RedisServices {
     private final NodeSettings.RedisChoice choice;
     private final NodeServer server;
     private final RedisPort port;
+    private final SettingsRegister register;
     private volatile @Nullable SidePort listening;
 
     RedisServices(NodeSettings settings, Ports ports, Layers layers, NodeServer server) {
@@ -53,6 +56,11 @@ final class RedisServices {
         this.server = server;
         NodeSettings.RequestLimits limits = settings.requests();
         ClientApi api = layers.clientApi();
+        this.register = new SettingsRegister(
+                layers.members(),
+                ports.scheduler(),
+                Objects.requireNonNull(layers.replication())::isUpgrading,
+                choice.strictDatabase());
         CommandTable commands = new CommandTable();
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
         WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus()));
@@ -64,7 +72,8 @@ final class RedisServices {
                         choice.level(),
                         limits.defaultDeadline().toNanos(),
                         limits.maxValueBytes(),
-                        settings.memory().commandBytes()),
+                        settings.memory().commandBytes(),
+                        register),
                 new Databases.Listeners(events.listener(commands), lines));
         Sessions sessions = new Sessions(databases, commands);
         this.port = new RedisPort(
@@ -77,7 +86,7 @@ final class RedisServices {
                 Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
-                () -> Node.isServing(layers.replication()));
+                () -> Node.isServing(layers.replication()) && isReady());
         DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
         ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
@@ -94,7 +103,7 @@ final class RedisServices {
                 ConfigParameter.fixed("appendonly", isDurable ? "yes" : "no"),
                 ConfigParameter.fixed("appendfsync", !isDurable ? "no" : isSynced ? "always" : "everysec"),
                 ConfigParameter.fixed("save", ""),
-                ConfigParameter.fixed("databases", 2),
+                ConfigParameter.fixed("databases", DatabaseKeys.COUNT),
                 ConfigParameter.fixed("cluster-enabled", "no"),
                 ConfigParameter.fixed("maxclients", facts.maxConnections()),
                 ConfigParameter.fixed("maxmemory", 0),
@@ -112,7 +121,13 @@ final class RedisServices {
         return choice.listen();
     }
 
+    /** Whether the node knows which database is the strict one. */
+    boolean isReady() {
+        return register.isReady();
+    }
+
     void start() throws IOException {
+        register.start();
         listening = server.listen(choice.listen().socketAddress(), port);
         LOG.info(
                 "node {} speaks the Redis protocol on {}",

@@ -5,6 +5,7 @@ import io.dotkv.bus.BusPorts;
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.NodeId;
@@ -59,6 +60,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<Sessions> nodes = new ArrayList<>();
     private final List<Bus> buses;
     private boolean areBusesStalled;
+    private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
 
     public SimulatedRedis() {
         buses = NAMES.stream().map(this::newBus).toList();
@@ -95,6 +97,11 @@ public final class SimulatedRedis implements AutoCloseable {
         areBusesStalled = true;
     }
 
+    /** All nodes learn at once that another number has the strict keys. */
+    public void moveStrictDatabase(int number) {
+        settings = new KeyspaceSettings(number, settings.caches(), settings.strictOptions());
+    }
+
     /** Lets virtual time pass. */
     public void pass(Duration duration) {
         time.runFor(duration.toNanos());
@@ -107,7 +114,7 @@ public final class SimulatedRedis implements AutoCloseable {
                 api,
                 time,
                 new SeededRandom(node),
-                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
+                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE, () -> settings),
                 Databases.Listeners.of(lines)));
         DataCommands.addTo(sessions, lines, bus.bookmarks(), NAMES::size);
         new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());

@@ -1,14 +1,19 @@
 package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import java.util.Optional;
 
 /**
  * Something that an operation reads, writes or administers.
  *
  * @param key a key, a name, or the prefix of all keys that are meant; empty if the role for any key suffices
+ * @param database of the key. Strict keys, locks, feeds and channels count as database 0
  */
-public record Access(Role role, Optional<Bytes> key) {
+public record Access(Role role, Optional<Bytes> key, int database) {
+    public Access(Role role, Optional<Bytes> key) {
+        this(role, key, 0);
+    }
 
     /** What a user is granted. */
     public enum Role {
@@ -26,6 +31,16 @@ public record Access(Role role, Optional<Bytes> key) {
         /** This role for a key. */
         public Access on(Bytes key) {
             return new Access(this, Optional.of(key));
+        }
+
+        /** This role for a name in a database. */
+        public Access on(int database, Bytes name) {
+            return new Access(this, Optional.of(name), database);
+        }
+
+        /** This role for an ordinary key or prefix in its {@linkplain DatabaseKeys stored form}. */
+        public Access onStored(Bytes key) {
+            return on(DatabaseKeys.databaseOf(key), DatabaseKeys.nameOf(key));
         }
 
         /** This role for no key in particular. */

@@ -45,6 +45,7 @@ public record Failure(Reason reason, String message, Detail detail) {
                     UNKNOWN_TYPE,
                     WRONG_KIND,
                     NO_CLUSTER,
+                    UPGRADE_UNFINISHED,
                     LEVEL_IMPOSSIBLE,
                     ANSWER_TOO_LARGE,
                     NOT_TEXT -> Code.FAILED_PRECONDITION;
@@ -145,6 +146,8 @@ public record Failure(Reason reason, String message, Detail detail) {
         WRONG_KIND,
         /** No cluster has formed yet. */
         NO_CLUSTER,
+        /** Some node of the cluster runs a release that does not know the command or its kind of data. */
+        UPGRADE_UNFINISHED,
         /** The level asks for more replicas than the partition has. */
         LEVEL_IMPOSSIBLE,
         /** A value or key was asked for as text and is not. */

@@ -1,6 +1,7 @@
 package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.Mutation;
@@ -45,6 +46,11 @@ public sealed interface Operation<R>
     /** Whether it only keeps or finishes what earlier operations have begun. A user's limits do not stop it. */
     default boolean isFollowUp() {
         return false;
+    }
+
+    /** Whether the {@link UpgradeGate} refuses it until all nodes are upgraded. */
+    default boolean isNew() {
+        return access().stream().anyMatch(access -> access.database() != 0);
     }
 
     /** Names a write for retries; empty if nothing does. */
@@ -110,7 +116,7 @@ public sealed interface Operation<R>
 
         @Override
         public List<Access> access() {
-            return List.of((isConditional() ? Role.READ_WRITE : Role.WRITE).on(key.bytes()));
+            return List.of((isConditional() ? Role.READ_WRITE : Role.WRITE).onStored(key.bytes()));
         }
 
         /** {@code put}, {@code delete} or {@code update}. */
@@ -162,7 +168,7 @@ public sealed interface Operation<R>
 
         @Override
         public List<Access> access() {
-            return List.of(Role.READ.on(key.bytes()));
+            return List.of(Role.READ.onStored(key.bytes()));
         }
     }
 
@@ -238,7 +244,9 @@ public sealed interface Operation<R>
         @Override
         public List<Access> access() {
             Bytes enclosed = enclosedPrefix(range.start().array(), range.end().array());
-            return List.of(Role.READ.on(enclosed.length() > prefix.length() ? enclosed : prefix));
+            boolean isNarrower = enclosed.length() > prefix.length()
+                    && DatabaseKeys.databaseOf(enclosed) == DatabaseKeys.databaseOf(prefix);
+            return List.of(Role.READ.onStored(isNarrower ? enclosed : prefix));
         }
 
         /**
@@ -261,7 +269,7 @@ public sealed interface Operation<R>
 
         @Override
         public List<Access> access() {
-            return List.of(Role.READ.on(key.bytes()));
+            return List.of(Role.READ.onStored(key.bytes()));
         }
     }
 

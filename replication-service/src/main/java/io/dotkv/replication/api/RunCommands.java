@@ -69,7 +69,7 @@ public record RunCommands(
             case WRITE -> Access.Role.WRITE;
             case READ_WRITE -> Access.Role.READ_WRITE;
         };
-        return role.on(command.key().bytes());
+        return role.onStored(command.key().bytes());
     }
 
     @Override

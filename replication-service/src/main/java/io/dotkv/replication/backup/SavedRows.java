@@ -17,7 +17,7 @@ public final class SavedRows {
 
     /** Whether it is the row of a group of strict keys, a sequence or a session. */
     public static boolean isGroup(Key key) {
-        return key.isReserved() && ElementRows.ownerOf(key) == null;
+        return key.isInternal() && ElementRows.ownerOf(key) == null;
     }
 
     /** Whether it is the row of a key that its elements follow. */

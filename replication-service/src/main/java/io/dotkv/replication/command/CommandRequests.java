@@ -7,6 +7,7 @@ import io.dotkv.commands.Latching;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -111,7 +112,9 @@ public final class CommandRequests {
         Verb verb = latching.onKey();
         Key key = switch (latching.target()) {
             case KEY -> command.key();
-            case TAG -> new Key(KeySpace.groupOf(command.key().bytes()));
+            case TAG ->
+                new Key(DatabaseKeys.stored(
+                        DatabaseKeys.databaseOf(command.key()), KeySpace.groupOf(DatabaseKeys.nameOf(command.key()))));
             case COMMON -> COMMON;
         };
         return verb.equals(Verbs.RENEW) && !isShared

@@ -1,5 +1,7 @@
 package io.dotkv.replication.local;
 
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.AdminOperation;
@@ -17,8 +19,10 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.replication.backup.BackupOperations;
 import io.dotkv.replication.feed.FeedOperations;
+import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.strict.GroupScan;
 import io.dotkv.replication.strict.LockOperations;
 import io.dotkv.replication.strict.StrictOperations;
@@ -56,19 +60,24 @@ public final class LocalClientApi implements ClientApi {
     @Override
     @SuppressWarnings("unchecked") // The type of an operation determines that of its result.
     public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
-        return (CompletionStage<Result<R>>) begin(context.caller(), operation);
+        Operation<?> passed = layer.supports(Feature.REDIS_FAMILIES) ? operation : UpgradeGate.oldPart(operation);
+        if (passed == null) {
+            return Result.refused(
+                    layer.isUpgrading() ? UpgradeGate.refusal(operation) : FailureMessages.noCluster("The request"));
+        }
+        return (CompletionStage<Result<R>>) begin(context.caller(), passed);
     }
 
     private CompletionStage<?> begin(Principal caller, Operation<?> operation) {
         return switch (operation) {
-            case Operation.Write write when !write.key().isReserved() -> layer.write(write);
-            case Operation.Read read when !read.key().isReserved() -> layer.read(read);
+            case Operation.Write write when !write.key().isInternal() -> layer.write(write);
+            case Operation.Read read when !read.key().isInternal() -> layer.read(read);
             case Operation.ReadContent(Operation.Read read, Optional<String> page)
-            when !read.key().isReserved() ->
+            when !read.key().isInternal() ->
                 page.map(token -> layer.contentPage(read, token)).orElseGet(() -> layer.content(read));
-            case Operation.Scan scan when !scan.prefix().startsWith(Key.RESERVED) -> layer.scan(scan);
+            case Operation.Scan scan when !DatabaseKeys.isInternalPrefix(scan.prefix()) -> layer.scan(scan);
             case Operation.Explain(Key key)
-            when !key.isReserved() -> layer.admin().explain(key);
+            when !key.isInternal() -> layer.admin().explain(key);
             case FeedOperation<?> feed when !namesReserved(feed) -> feeds.begin(caller, feed);
             case Operation.Write _,
                     Operation.Read _,

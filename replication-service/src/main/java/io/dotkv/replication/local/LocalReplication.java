@@ -5,6 +5,7 @@ import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.replication.api.AppliedWrite;
@@ -312,6 +313,17 @@ public final class LocalReplication implements Replication, AutoCloseable {
     public long layoutVersion() {
         Topology current = topology;
         return current == null ? 0 : current.placement();
+    }
+
+    /** Whether a cluster has formed, and all its members have a feature. */
+    public boolean supports(Feature feature) {
+        Topology current = topology;
+        return current != null && current.supports(feature);
+    }
+
+    /** Whether a cluster has formed, and the {@link io.dotkv.replication.api.UpgradeGate} is shut. */
+    public boolean isUpgrading() {
+        return topology != null && !supports(Feature.REDIS_FAMILIES);
     }
 
     /** What this layer does and has done. */

@@ -1,6 +1,7 @@
 package io.dotkv.replication.route;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import java.nio.ByteBuffer;
@@ -24,6 +25,11 @@ public final class KeyText {
     }
 
     public static String of(Bytes bytes) {
+        int database = DatabaseKeys.databaseOf(bytes);
+        return ofName(DatabaseKeys.nameOf(bytes)) + (database == 0 ? "" : " of database " + database);
+    }
+
+    private static String ofName(Bytes bytes) {
         String text;
         try {
             text = StandardCharsets.UTF_8

@@ -86,7 +86,8 @@ final class RegisterWorld {
                 Acceptors.of(formed.acceptors().present().subList(0, acceptors)),
                 formed.retirements(),
                 formed.moves(),
-                formed.access());
+                formed.access(),
+                formed.settings());
     }
 
     RandomSource random() {

@@ -177,7 +177,7 @@ public final class ExpirySweep {
             rows.staging().change(key, row, live);
         }
         removed++;
-        expiredRows.add(key.isReserved() ? 0 : 1);
+        expiredRows.add(key.isInternal() ? 0 : 1);
         return 0;
     }
 }

@@ -91,7 +91,7 @@ public final class ReplicatedWrites {
         if (delta.history().isPresent() && rows.apply(delta.history().get()) < 0) {
             return -1;
         }
-        if (name != null || !delta.key().isReserved() || ElementRows.of(delta.key()) != null) {
+        if (name != null || !delta.key().isInternal() || ElementRows.of(delta.key()) != null) {
             rows.writeIds().begin(delta, name);
         }
         try {

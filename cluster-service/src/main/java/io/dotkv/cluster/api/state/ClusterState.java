@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param retirements which actors of earlier boots are retired
  * @param moves how partitions move
  * @param access users, roles and tokens
+ * @param settings of the numbered databases
  */
 public record ClusterState(
         long version,
@@ -46,7 +47,8 @@ public record ClusterState(
         Acceptors acceptors,
         Retirements retirements,
         MoveSettings moves,
-        AccessRecord access) {
+        AccessRecord access,
+        SettingsRecord settings) {
     /** The most members of a cluster. */
     public static final int MAX_MEMBERS = 10_000;
 
@@ -127,7 +129,8 @@ public record ClusterState(
                 Acceptors.of(acceptors),
                 Retirements.NONE,
                 MoveSettings.USUAL,
-                AccessRecord.NONE);
+                AccessRecord.NONE,
+                SettingsRecord.NONE);
     }
 
     public Optional<RegisteredMember> member(NodeId node) {
@@ -245,7 +248,8 @@ public record ClusterState(
                 acceptors,
                 retirements,
                 moves,
-                access);
+                access,
+                settings);
     }
 
     private ClusterState copy(
@@ -266,7 +270,8 @@ public record ClusterState(
                 acceptors,
                 retirements,
                 moves,
-                access);
+                access,
+                settings);
     }
 
     ClusterState with(Acceptors newAcceptors) {
@@ -296,6 +301,22 @@ public record ClusterState(
 
     ClusterState with(AccessRecord newAccess) {
         return copy(version + 1, layout, acceptors, retirements, moves, newAccess);
+    }
+
+    ClusterState with(SettingsRecord newSettings) {
+        return new ClusterState(
+                version + 1,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                members,
+                departures,
+                layout,
+                acceptors,
+                retirements,
+                moves,
+                access,
+                newSettings);
     }
 
     /** How many replicas a partition has after all moves: as many as are wanted and the members can hold. */

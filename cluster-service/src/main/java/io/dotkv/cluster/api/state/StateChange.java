@@ -6,7 +6,13 @@ package io.dotkv.cluster.api.state;
  * it asks for, and each says which state of its subject it starts from, so that one which comes late does no harm.
  */
 public sealed interface StateChange
-        permits MemberChange, AcceptorChange, LayoutChange, RetirementChange, AccessChange, StateChange.Nothing {
+        permits MemberChange,
+                AcceptorChange,
+                LayoutChange,
+                RetirementChange,
+                AccessChange,
+                SettingsChange,
+                StateChange.Nothing {
     /** What comes of it. Nothing but the state and the wish decides. */
     Outcome apply(ClusterState state);
 

@@ -30,6 +30,7 @@ import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.MoveSettings;
 import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
@@ -66,7 +67,8 @@ import java.util.function.BiConsumer;
  *           varint replicas wanted, varint roles, per role that is not the usual one: varint number, text zone, varint capacity, byte leaving,
  *           byte moves paused, varint bytes per second, varint fallbacks, per fallback: varint number, varint since,
  *           varint configured roles, per one that differs from the role of its member: as above,
- *           varint revision of the access policy, its bytes
+ *           varint revision of the access policy, its bytes,
+ *           varint revision of the settings, their bytes as {@link SettingsFormat} says
  * acceptors varint count, per acceptor: text name, id instance
  * ballot    varint round, 8 bytes life
  * start     varint number, 8 bytes life
@@ -75,11 +77,14 @@ import java.util.function.BiConsumer;
  * </pre>
  */
 public final class RegisterFormat {
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
 
     /**
      * Without the last line of the body. States that need no more are still written so, for nodes that know no other.
      */
+    private static final int NO_SETTINGS = 5;
+
+    /** Also without the line before. */
     private static final int NO_ACCESS_POLICY = 4;
 
     /** Also without the line before. */
@@ -135,8 +140,11 @@ public final class RegisterFormat {
     }
 
     private static int versionOf(ClusterState state) {
-        if (state.access().revision() > 0) {
+        if (state.settings().revision() > 0) {
             return VERSION;
+        }
+        if (state.access().revision() > 0) {
+            return NO_SETTINGS;
         }
         if (!configured(state).isEmpty() || isReturning(state.layout())) {
             return NO_ACCESS_POLICY;
@@ -248,6 +256,10 @@ public final class RegisterFormat {
             writer.writeVarint(state.access().revision());
             writer.writeBytes(state.access().policy());
         }
+        if (version > NO_SETTINGS) {
+            writer.writeVarint(state.settings().revision());
+            writer.writeBytes(SettingsFormat.encode(state.settings().value()));
+        }
     }
 
     /** The roles in the options of members that have another one, by node number. */
@@ -335,7 +347,10 @@ public final class RegisterFormat {
                 moves,
                 version > NO_ACCESS_POLICY
                         ? new AccessRecord(reader.readVarint(), reader.readBytes())
-                        : AccessRecord.NONE);
+                        : AccessRecord.NONE,
+                version > NO_SETTINGS
+                        ? new SettingsRecord(reader.readVarint(), SettingsFormat.decode(reader.readBytes()))
+                        : SettingsRecord.NONE);
     }
 
     /** Retirements with the ends of all partitions of the node, also of those that have no dots of it. */

@@ -62,7 +62,8 @@ public record Recovery(Accepted agreement, AcceptorRecord record) {
                 Acceptors.of(List.of(survivor.asAcceptor())),
                 state.retirements(),
                 state.moves(),
-                state.access());
+                state.access(),
+                state.settings());
         long round = Math.max(newest.ballot().round(), record.promised().round()) + ROUNDS;
         Accepted agreement = new Accepted(new Ballot(round, life), first);
         return new Recovery(

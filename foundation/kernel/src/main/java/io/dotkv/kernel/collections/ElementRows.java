@@ -1,6 +1,7 @@
 package io.dotkv.kernel.collections;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ElementRows(Key owner, Kind kind) {
 
-    /** The most bytes of a key that has such rows. */
+    /** The most bytes of a key that has such rows, without the prefix of its database. */
     public static final int MAX_OWNER_BYTES = Key.MAX_STRICT_BYTES;
 
     /** What all these keys begin with. */
@@ -37,7 +38,9 @@ public record ElementRows(Key owner, Kind kind) {
 
     /** Whether a key can have such rows. Commands take no others. */
     public static boolean mayOwn(Key key) {
-        return key.bytes().length() <= MAX_OWNER_BYTES && !key.isReserved();
+        return key.isReserved()
+                ? !key.isInternal() && key.bytes().length() <= MAX_OWNER_BYTES + DatabaseKeys.PREFIX_BYTES
+                : key.bytes().length() <= MAX_OWNER_BYTES;
     }
 
     /** What the keys of all rows of the collections of a key begin with. */

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Database 0: the ordinary keys, by {@link RunCommands}. */
+/** A database of ordinary keys, by {@link RunCommands}. */
 final class AvailableDatabase implements Database {
 
     /** The most groups whose latches a program takes. With more it is not isolated. */
@@ -22,10 +22,22 @@ final class AvailableDatabase implements Database {
     private static final int MAX_RUNS = 32;
 
     private final Databases databases;
+    private final int number;
     private final EntangledScripts entangled = new EntangledScripts();
 
-    AvailableDatabase(Databases databases) {
+    AvailableDatabase(Databases databases, int number) {
+        this.number = number;
         this.databases = databases;
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
+
+    @Override
+    public boolean isStrict() {
+        return false;
     }
 
     @Override
@@ -40,7 +52,7 @@ final class AvailableDatabase implements Database {
             long millis = scope.isSeparable() || scope.instantMillis() != 0
                     ? scope.instantMillis()
                     : databases.clock().wallMillis();
-            return new DirectKeyspace(0, (some, origin) -> send(caller, some, millis, origin))
+            return new DirectKeyspace(number, (some, origin) -> send(caller, some, millis, origin))
                     .carryOut(caller, program);
         }
         return runLatched(caller, scope, groups, program, MAX_RUNS);
@@ -49,7 +61,7 @@ final class AvailableDatabase implements Database {
     /** A run that gives way in a deadlock has changed nothing. The next one also latches the keys that it has met. */
     private CompletionStage<Reply> runLatched(
             Requester caller, Scope scope, SortedMap<Bytes, Bytes> groups, KeyProgram program, int runsLeft) {
-        LatchedRun run = new LatchedRun(databases, caller, scope, entangled);
+        LatchedRun run = new LatchedRun(databases, number, caller, scope, entangled);
         return run.carryOut(groups, program).thenCompose(reply -> {
             if (!run.latches().hasGivenWay() || runsLeft == 1) {
                 return CompletableFuture.completedFuture(reply);
@@ -62,11 +74,11 @@ final class AvailableDatabase implements Database {
 
     private CompletionStage<List<Executed>> send(
             Requester caller, List<Command> commands, long instantMillis, @Nullable String origin) {
-        return new CommandSender(databases, caller, 0)
+        return new CommandSender(databases, number, caller, 0)
                 .send(commands, instantMillis, null)
                 .thenApply(all -> {
                     for (int at = 0; at < all.size(); at++) {
-                        databases.executed(caller, 0, commands.get(at), all.get(at), origin);
+                        databases.executed(caller, number, commands.get(at), all.get(at), origin);
                     }
                     return all;
                 });

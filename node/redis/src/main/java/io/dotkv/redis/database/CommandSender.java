@@ -3,6 +3,7 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
@@ -14,16 +15,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands of database 0 to the client API, and turns failures into error replies.
+ * Sends commands of an available database to the client API, and turns failures into error replies. Here names become
+ * {@linkplain DatabaseKeys stored keys}, so no verb may have a key in its arguments or its reply.
  *
  * @param holder of the latches; 0 outside of programs
  */
-record CommandSender(Databases databases, Requester caller, long holder) {
+record CommandSender(Databases databases, int database, Requester caller, long holder) {
 
     /** Gives what the first commands have done, at least one. The arguments are those of {@link RunCommands}. */
     CompletionStage<List<Executed>> send(List<Command> commands, long instantMillis, @Nullable StagedWrites staged) {
         RunCommands operation = new RunCommands(
-                commands,
+                database == 0 ? commands : commands.stream().map(this::stored).toList(),
                 databases.settings().level(),
                 caller.newId(),
                 holder,
@@ -45,9 +47,13 @@ record CommandSender(Databases databases, Requester caller, long holder) {
         });
     }
 
+    private Command stored(Command command) {
+        return new Command(command.verb(), DatabaseKeys.stored(database, command.key()), command.arguments());
+    }
+
     /** Gives the replies to any number of commands on latches. */
     CompletionStage<List<Reply>> sendAll(List<Command> commands) {
-        return new DirectKeyspace(0, (some, _) -> send(some, 0, null)).run(commands);
+        return new DirectKeyspace(database, (some, _) -> send(some, 0, null)).run(commands);
     }
 
     private static List<Executed> executed(List<Command> commands, List<Result<Executed>> results) {

@@ -9,6 +9,10 @@ import java.util.concurrent.CompletionStage;
 
 /** One key space. It is called on the caller's scheduler. Failures are error replies, so no stage fails. */
 public interface Database {
+    int number();
+
+    /** Whether it holds the strict keys. All other databases are available ones. */
+    boolean isStrict();
 
     /**
      * Runs commands in order, each by itself.

@@ -5,9 +5,14 @@ import io.dotkv.replication.api.Consistency;
 /**
  * How commands run.
  *
- * @param level of database 0
+ * @param level of the available databases
  * @param timeoutNanos of each operation on the client API
  * @param maxValueBytes of a string, a field's value or a list element
  * @param roomBytes the memory for requests, running transactions and intermediate results
  */
-public record DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes) {}
+public record DatabaseSettings(
+        Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes, AgreedSettings agreed) {
+    public DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes) {
+        this(level, timeoutNanos, maxValueBytes, roomBytes, AgreedSettings.DEFAULT);
+    }
+}

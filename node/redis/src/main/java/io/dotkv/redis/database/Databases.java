@@ -4,17 +4,25 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.UpgradeGate;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The databases of a node, and who hears of their changes. Any thread. */
 public final class Databases {
+
+    private static final Failure MOVED = new Failure(
+            Failure.Reason.CHANGE_IMPOSSIBLE, "The strict database has got another number while the command ran.");
 
     private final ClientApi api;
     private final Clock clock;
@@ -51,7 +59,10 @@ public final class Databases {
         this.clock = clock;
         this.random = random;
         this.settings = settings;
-        this.all = List.of(new AvailableDatabase(this), new StrictDatabase(this));
+        this.all = IntStream.range(0, DatabaseKeys.COUNT)
+                .<Database>mapToObj(
+                        number -> number == 0 ? new AvailableDatabase(this, 0) : new NumberedDatabase(this, number))
+                .toList();
     }
 
     public Database get(int number) {
@@ -60,6 +71,58 @@ public final class Databases {
 
     public int count() {
         return all.size();
+    }
+
+    /** The numbers that can hold keys. During an upgrade those are 0 and the strict one. */
+    public List<Integer> numbers() {
+        return IntStream.range(0, count())
+                .filter(number -> number == 0 || number == strictNumber() || !isUpgrading())
+                .boxed()
+                .toList();
+    }
+
+    /** The number of the strict database; negative if there is none. */
+    public int strictNumber() {
+        return settings.agreed().current().strictDatabase();
+    }
+
+    /** Whether the {@link UpgradeGate} is shut. */
+    public boolean isUpgrading() {
+        return settings.agreed().isUpgrading();
+    }
+
+    /**
+     * Throws an error reply while the cluster is being upgraded.
+     *
+     * @param subject what is refused, such as {@code MONITOR}
+     */
+    public void requireUpgraded(String subject) {
+        if (isUpgrading()) {
+            Errors.orThrow(new Result.NotApplied<>(UpgradeGate.refusal(subject)));
+        }
+    }
+
+    /**
+     * Throws an error reply unless a caller can use a database now. Running commands in the database checks that too.
+     */
+    public void requireOpen(Requester caller, int number) {
+        Failure refusal = number == 0 ? null : enter(caller, number);
+        if (refusal != null) {
+            Errors.orThrow(new Result.NotApplied<>(refusal));
+        }
+    }
+
+    /** Notes that a caller uses a database other than 0, or tells why it cannot. */
+    @Nullable
+    Failure enter(Requester caller, int number) {
+        Failure doubt = settings.agreed().doubtAbout(number);
+        if (doubt != null) {
+            return doubt;
+        } else if (caller.isStrict(number) != (number == strictNumber())) {
+            return MOVED;
+        }
+        caller.uses(number);
+        return null;
     }
 
     public Clock clock() {
@@ -81,7 +144,7 @@ public final class Databases {
     }
 
     public synchronized Requester newRequester(Scheduler scheduler) {
-        return new Requester(api, scheduler, random.fork());
+        return new Requester(api, scheduler, random.fork(), strictNumber());
     }
 
     /** Serves those who wait for what a caller has added. Null if there is nothing to wait for. */

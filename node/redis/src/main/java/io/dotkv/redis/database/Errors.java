@@ -20,7 +20,9 @@ public final class Errors {
     /** The code of a write that may have taken effect, or may take effect later. */
     public static final String UNKNOWN = "UNKNOWN";
 
-    public static final Reply CROSSSLOT = new Reply.Failed("CROSSSLOT Keys in request don't hash to the same slot");
+    public static final Reply CROSSSLOT = new Reply.Failed(
+            "CROSSSLOT Keys in request don't hash to the same slot. This is the strict database: select another one, or move it with "
+                    + "the option --redis-strict-database of the nodes");
 
     static final String ENDED = "ERR the script or transaction has ended";
 

@@ -156,7 +156,7 @@ final class HeldLatches {
     }
 
     private Key limitReader(Key key) {
-        if (!caller.mayWriteAny(List.of(key.bytes()))) {
+        if (!caller.mayWriteAny(sender.database(), List.of(key.bytes()))) {
             endAfter(READER_NANOS, "ERR a user who may not write the keys holds them for at most 2 s");
         }
         return key;

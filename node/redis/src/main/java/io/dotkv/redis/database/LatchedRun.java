@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in database 0, under its {@link HeldLatches}. The commands of a script only stage their changes.
- * The run waits for disks and other replicas once, at its end, and keeps its latches until then.
+ * One run of a program in an available database, under its {@link HeldLatches}. The commands of a script only stage
+ * their changes. The run waits for disks and other replicas once, at its end, and keeps its latches until then.
  *
  * <p>The steps follow each other, on any thread.
  */
@@ -48,9 +48,10 @@ final class LatchedRun {
 
     private boolean isOver;
 
-    LatchedRun(Databases databases, Requester caller, Scope scope, EntangledScripts entangled) {
+    LatchedRun(Databases databases, int database, Requester caller, Scope scope, EntangledScripts entangled) {
         Bytes script = Objects.requireNonNullElse(scope.script(), Bytes.EMPTY);
-        this.sender = new CommandSender(databases, caller, caller.newId().high() | 1);
+        this.sender =
+                new CommandSender(databases, database, caller, caller.newId().high() | 1);
         this.scope = scope;
         this.clock = databases.clock();
         this.beganNanos = clock.monotonicNanos();
@@ -86,7 +87,7 @@ final class LatchedRun {
 
     /** A user who may not write gets no means to hold up the scripts of others. */
     private CompletionStage<Void> awaitTurn(Key key) {
-        if (!takesTurns || turn != null || !sender.caller().mayWriteAny(List.of(key.bytes()))) {
+        if (!takesTurns || turn != null || !sender.caller().mayWriteAny(sender.database(), List.of(key.bytes()))) {
             return CompletableFuture.completedFuture(null);
         }
         turn = new CommonTurn(sender, key);
@@ -156,7 +157,7 @@ final class LatchedRun {
     private final class Keys extends DirectKeyspace {
 
         Keys() {
-            super(0, LatchedRun.this::send);
+            super(sender.database(), LatchedRun.this::send);
         }
 
         @Override

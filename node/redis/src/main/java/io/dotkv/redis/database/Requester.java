@@ -36,11 +36,19 @@ public final class Requester {
     private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
     private int copies = Integer.MAX_VALUE;
+    private int selected;
+
+    /** The strict database as of the beginning of the running command, so that no command mixes two key spaces. */
+    private int strictNumber;
+
+    /** One bit for each database that it has used. */
+    private int used;
 
     /** A key of a database. */
     record Place(int database, Bytes key) {}
 
-    Requester(ClientApi api, Scheduler scheduler, RandomSource random) {
+    Requester(ClientApi api, Scheduler scheduler, RandomSource random, int strictNumber) {
+        this.strictNumber = strictNumber;
         this.api = api;
         this.scheduler = scheduler;
         this.random = random;
@@ -53,6 +61,40 @@ public final class Requester {
 
     public RandomSource random() {
         return random;
+    }
+
+    /** The database that it has selected. */
+    public int selected() {
+        return selected;
+    }
+
+    public void select(int database) {
+        selected = database;
+    }
+
+    /** Whether a number stands for the strict keys in the running command. */
+    public boolean isStrict(int database) {
+        return database == strictNumber;
+    }
+
+    void uses(int database) {
+        used |= 1 << database;
+    }
+
+    /** Takes the present strict number, between commands. False if a number that it has used has changed its keys. */
+    public boolean follow(int agreed) {
+        int before = strictNumber;
+        strictNumber = agreed;
+        return before == agreed || !(hasUsed(before) || hasUsed(agreed));
+    }
+
+    private boolean hasUsed(int database) {
+        return database > 0 && (used & (1 << database)) != 0;
+    }
+
+    /** A role for a key of a database. Strict keys share the grants of database 0. */
+    public Access access(Access.Role role, int database, Bytes key) {
+        return role.on(isStrict(database) ? 0 : database, key);
     }
 
     /** Null until it has authenticated. */
@@ -80,13 +122,17 @@ public final class Requester {
     }
 
     /**
-     * Fails with a {@link CommandException} unless it has a role for all these keys. A command of several steps asks
-     * first, so that it is not denied half way.
+     * Fails with a {@link CommandException} unless it has a role for all these keys of the selected database. A command
+     * of several steps asks first, so that it is not denied half way.
      */
     public CompletionStage<Void> require(Access.Role role, List<Bytes> keys) {
+        return require(role, selected, keys);
+    }
+
+    public CompletionStage<Void> require(Access.Role role, int database, List<Bytes> keys) {
         Principal principal = Objects.requireNonNull(context).caller();
         return keys.stream()
-                .map(role::on)
+                .map(key -> access(role, database, key))
                 .filter(access -> !principal.has(access))
                 .findFirst()
                 .map(access -> execute(new Operation.Authorize(List.of(access))).thenAccept(Errors::orThrow))
@@ -94,9 +140,9 @@ public final class Requester {
     }
 
     /** Whether it may write one of these keys. */
-    boolean mayWriteAny(List<Bytes> keys) {
+    boolean mayWriteAny(int database, List<Bytes> keys) {
         Principal principal = Objects.requireNonNull(context).caller();
-        return keys.stream().anyMatch(key -> principal.has(Access.Role.WRITE.on(key)));
+        return keys.stream().anyMatch(key -> principal.has(access(Access.Role.WRITE, database, key)));
     }
 
     /** Starts something that may throw, or end on any thread. The stage never fails. */

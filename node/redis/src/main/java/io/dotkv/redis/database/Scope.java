@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys that a program is known to use. It may use more. Over one group every program is isolated.
  *
- * @param isSeparable whether its commands may stand alone if the keys are of several groups. Otherwise database 0 takes
- *     the latches of all, and database 1 refuses it
+ * @param isSeparable whether its commands may stand alone if the keys are of several groups. Otherwise an available
+ *     database takes the latches of all, and the strict database refuses it
  * @param writes false if it changes nothing
  * @param instantMillis the wall time of the transaction of which the program is a step; 0 if it stands alone
  * @param script the text or SHA-1 of a script; empty for a transaction of several steps. The changes of these programs

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Database 1: the strict keys. Each program is an optimistic transaction on one group. It runs on copies of the keys,
- * and commits if all that it has read still have their versions. Otherwise it runs again, on the values that the
+ * The strict keys, under one number. Each program is an optimistic transaction on one group. It runs on copies of the
+ * keys, and commits if all that it has read still have their versions. Otherwise it runs again, on the values that the
  * refusal brings.
  *
  * <p>A program takes effect at its commit. One that changes nothing takes effect at its only read, or else at a last
@@ -32,10 +32,22 @@ final class StrictDatabase implements Database {
             Failure.Reason.DEADLINE, "Nothing was changed: other clients kept the keys busy until the deadline.");
 
     private final Databases databases;
+    private final int number;
     private final GroupTurns turns = new GroupTurns();
 
-    StrictDatabase(Databases databases) {
+    StrictDatabase(Databases databases, int number) {
+        this.number = number;
         this.databases = databases;
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
+
+    @Override
+    public boolean isStrict() {
+        return true;
     }
 
     @Override
@@ -47,7 +59,7 @@ final class StrictDatabase implements Database {
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         if (scope.groups().size() > 1) {
             return scope.isSeparable()
-                    ? new DirectKeyspace(1, (some, origin) -> send(caller, some, origin)).carryOut(caller, program)
+                    ? new DirectKeyspace(number, (some, origin) -> send(caller, some, origin)).carryOut(caller, program)
                     : CompletableFuture.completedFuture(Errors.CROSSSLOT);
         }
         return transact(caller, scope, false, run -> caller.guard(() -> program.run(run)))
@@ -91,7 +103,7 @@ final class StrictDatabase implements Database {
         if (isBlind) {
             attempts.run.overwrite(scope.keys());
         }
-        return scope.writes() && caller.mayWriteAny(scope.keys())
+        return scope.writes() && caller.mayWriteAny(number, scope.keys())
                 ? turns.inTurn(
                         KeySpace.groupOf(scope.keys().getFirst()), caller.scheduler(), () -> attempts.start(scope))
                 : attempts.start(scope);
@@ -108,7 +120,7 @@ final class StrictDatabase implements Database {
         Attempts(Requester caller, Function<StrictRun, CompletionStage<T>> body) {
             this.caller = caller;
             this.body = body;
-            this.run = new StrictRun(databases, caller);
+            this.run = new StrictRun(databases, number, caller);
         }
 
         CompletionStage<Result<T>> start(Scope scope) {
@@ -134,7 +146,7 @@ final class StrictDatabase implements Database {
         private boolean conflicts(Result<StrictOperation.Verdict> ended, T value) {
             if (ended instanceof Result.Done<StrictOperation.Verdict>(StrictOperation.Verdict verdict)
                     && verdict.status() != Receipt.Status.APPLIED) {
-                run = new StrictRun(databases, caller);
+                run = new StrictRun(databases, number, caller);
                 run.take(verdict.current());
                 return true;
             }

@@ -10,6 +10,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.replication.api.UpgradeGate;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Receipt;
@@ -29,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a program in database 1, on copies of the keys of one group. Its time stands still. After a read has
- * failed, or it has grown too large, all its commands fail and it cannot commit.
+ * One run of a program in the strict database, on copies of the keys of one group. Its time stands still. After a read
+ * has failed, or it has grown too large, all its commands fail and it cannot commit.
  */
 final class StrictRun implements Keyspace {
 
@@ -47,6 +48,7 @@ final class StrictRun implements Keyspace {
             new StrictOperation.Verdict(Receipt.Status.APPLIED, 0, List.of(), List.of());
 
     private final Databases databases;
+    private final int database;
     private final Requester caller;
     private final LinkedHashMap<Bytes, StrictCopy> copies = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, Reply> stamps = new LinkedHashMap<>();
@@ -61,7 +63,8 @@ final class StrictRun implements Keyspace {
     private boolean isOver;
     private boolean isBlind;
 
-    StrictRun(Databases databases, Requester caller) {
+    StrictRun(Databases databases, int database, Requester caller) {
+        this.database = database;
         this.databases = databases;
         this.caller = caller;
     }
@@ -182,6 +185,8 @@ final class StrictRun implements Keyspace {
     private Executed execute(Command command) {
         if (failure != null) {
             return Errors.executed(command, failure);
+        } else if (databases.isUpgrading() && command.isNew()) {
+            return Errors.executed(command, new Result.NotApplied<>(UpgradeGate.refusal(command)));
         }
         Reply stamp =
                 command.verb().equals(Verbs.VERSION) ? stamps.get(command.key().bytes()) : null;
@@ -200,7 +205,7 @@ final class StrictRun implements Keyspace {
         }
         if (executed.effect() != Executed.Effect.NONE) {
             String name = origin;
-            effects.add(() -> databases.executed(caller, 1, command, executed, name));
+            effects.add(() -> databases.executed(caller, database, command, executed, name));
             hold(command.sizeBytes()
                     + Reply.weightBytes(executed.reply())
                     + Math.max(0, value.string().length() - lengthBefore));
@@ -238,7 +243,7 @@ final class StrictRun implements Keyspace {
 
     @Override
     public int database() {
-        return 1;
+        return database;
     }
 
     @Override

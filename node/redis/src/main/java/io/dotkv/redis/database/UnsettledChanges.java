@@ -56,7 +56,11 @@ final class UnsettledChanges {
     private CompletionStage<?> tell(Command command, Executed executed, @Nullable String origin) {
         sender.databases()
                 .executed(
-                        sender.caller(), 0, command, new Executed(executed.reply(), executed.effect(), copies), origin);
+                        sender.caller(),
+                        sender.database(),
+                        command,
+                        new Executed(executed.reply(), executed.effect(), copies),
+                        origin);
         return CompletableFuture.completedFuture(null);
     }
 

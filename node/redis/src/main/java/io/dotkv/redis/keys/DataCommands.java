@@ -8,6 +8,8 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.blocking.PopCommands;
 import io.dotkv.redis.blocking.WaitingLines;
+import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -15,18 +17,22 @@ import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.transaction.TransactionCommands;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /** Adds all commands on data that are no verbs. */
 public final class DataCommands {
+
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private DataCommands() {}
 
     /** @param replicas how many replicas a key has */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
         CommandTable table = sessions.commands();
-        table.add(
-                CommandSpec.local("select", 2, Handler.immediate(DataCommands::select), Flag.NO_MULTI, Flag.NO_SCRIPT));
+        table.add(CommandSpec.local("select", 2, DataCommands::select, Flag.NO_MULTI, Flag.NO_SCRIPT));
         table.add(CommandSpec.local(
                 "wait", 3, Handler.immediate((session, request) -> copies(session, request, replicas.getAsInt()))));
         TransactionCommands.addTo(table);
@@ -40,14 +46,27 @@ public final class DataCommands {
         CommonSubsequence.addTo(table);
     }
 
-    private static Reply select(Session session, Request request) {
+    /** A node that has just started may be moving the strict database. The client's commands wait for that here. */
+    private static CompletionStage<Reply> select(Session session, Request request) {
         session.select(databaseOf(session, request.words().get(1)));
-        return Reply.OK;
+        Databases databases = session.databases();
+        long deadlineNanos = databases.deadlineNanos();
+        return Requester.repeat(() -> session.database() != 0
+                                && databases.settings().agreed().isMoving()
+                                && !databases.isUpgrading()
+                                && databases.clock().monotonicNanos() - deadlineNanos < 0
+                        ? CompletableFuture.supplyAsync(
+                                () -> true, task -> session.scheduler().schedule(task, LOOK_NANOS))
+                        : CompletableFuture.completedFuture(false))
+                .thenApply(_ -> Reply.OK);
     }
 
     static int databaseOf(Session session, Bytes word) {
         long number = Argument.integer(word);
         CommandException.unless(number >= 0 && number < session.databases().count(), "ERR DB index is out of range");
+        if (number > 1) {
+            session.databases().requireUpgraded("Database " + number);
+        }
         return (int) number;
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.MemoryValue;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.ports.Clock;
@@ -34,7 +35,7 @@ import java.util.function.Predicate;
 
 /**
  * The keys of a database that begin with a prefix, in an order that is the same on every node: by their bytes in
- * database 0, and by their groups in database 1.
+ * an available database, and by their groups in the strict one.
  */
 record KeyListing(Session session, int database, Bytes prefix) {
 
@@ -96,7 +97,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
     }
 
     /**
-     * About so many keys. Database 1 gives whole groups, and goes on after the group of the key.
+     * About so many keys. The strict database gives whole groups, and goes on after the group of the key.
      *
      * @param after the last key of an earlier page; empty for the first
      */
@@ -104,7 +105,8 @@ record KeyListing(Session session, int database, Bytes prefix) {
         Reading reading = new Reading(this, after, count);
         return Requester.repeat(() -> {
                     CommandException.unless(!session.isClosed(), "ERR the client has gone");
-                    return (database == 0 ? reading.ordinary() : reading.strict())
+                    session.databases().requireOpen(session.caller(), database);
+                    return (session.caller().isStrict(database) ? reading.strict() : reading.ordinary(database))
                             .thenApply(_ -> reading.keys.isEmpty() && !reading.token.isEmpty());
                 })
                 .thenApply(_ -> new KeyPage(reading.keys, reading.token.isEmpty()));
@@ -126,18 +128,21 @@ record KeyListing(Session session, int database, Bytes prefix) {
             this.count = count;
         }
 
-        CompletionStage<Void> ordinary() {
+        CompletionStage<Void> ordinary(int database) {
             Operation.Scan scan = new Operation.Scan(
-                    prefix,
+                    DatabaseKeys.stored(database, prefix),
                     Optional.of(token).filter(text -> !text.isEmpty()).map(PageToken::new),
                     token.isEmpty() ? count : MAX_PAGE_KEYS,
                     session.databases().settings().level(),
                     new Portion(Portion.USUAL_BYTES, Set.of()),
                     false,
                     session.databases().deadlineNanos(),
-                    new ScanRange(after.isEmpty() ? after : Range.above(after), Bytes.EMPTY, false));
+                    new ScanRange(
+                            after.isEmpty() ? after : Range.above(DatabaseKeys.stored(database, after)),
+                            Bytes.EMPTY,
+                            false));
             return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
-                page.entries().forEach(entry -> keys.add(new Listed(entry.key().bytes(), kindsOf(entry))));
+                page.entries().forEach(entry -> keys.add(new Listed(DatabaseKeys.nameOf(entry.key()), kindsOf(entry))));
                 token = page.next().map(PageToken::text).orElse("");
             });
         }
@@ -163,7 +168,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
 
     private static Set<Kind> kindsOf(ScanPage.Entry entry) {
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-        if (!KeyNames.isValid(entry.key().bytes())) {
+        if (!KeyNames.isValid(DatabaseKeys.nameOf(entry.key()))) {
             return kinds;
         } else if (!entry.values().isEmpty() || !entry.leftOut().isEmpty()) {
             kinds.add(Kind.STRING);

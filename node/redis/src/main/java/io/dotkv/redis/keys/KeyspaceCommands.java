@@ -50,7 +50,7 @@ final class KeyspaceCommands {
         table.add(listing("dbsize", 1, (session, _, eachPage) -> size(session, eachPage)));
         table.add(reading("randomkey", 1, (session, _) -> randomKey(session)));
         table.add(flushing("flushdb", session -> List.of(session.database())), StepEvents.NONE);
-        table.add(flushing("flushall", _ -> List.of(0, 1)), StepEvents.NONE);
+        table.add(flushing("flushall", session -> session.databases().numbers()), StepEvents.NONE);
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
@@ -133,7 +133,12 @@ final class KeyspaceCommands {
             throw CommandException.syntax();
         }
         AtomicBoolean isBegun = new AtomicBoolean();
-        CompletionStage<Void> flushed = session.caller().require(Access.Role.READ_WRITE, List.of(Bytes.EMPTY));
+        CompletionStage<Void> flushed = CompletableFuture.completedFuture(null);
+        for (int database : databases) {
+            session.databases().requireOpen(session.caller(), database);
+            flushed = flushed.thenCompose(
+                    _ -> session.caller().require(Access.Role.READ_WRITE, database, List.of(Bytes.EMPTY)));
+        }
         for (int database : databases) {
             flushed = flushed.thenCompose(_ -> KeyListing.all(session, database).forEach(page -> {
                 if (outer != null) {

@@ -1,16 +1,21 @@
 package io.dotkv.redis.pubsub;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.redis.database.Databases;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Access.Role;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A channel is checked like a key of the same name. A notification is checked like the key that it tells of. */
 final class ChannelAccess {
+    private static final Bytes NOTIFICATIONS = Bytes.utf8("__key");
 
-    private static final List<Bytes> KEYSPACES = List.of(Bytes.utf8("__keyspace@0__:"), Bytes.utf8("__keyspace@1__:"));
-    private static final List<Bytes> KEYEVENTS = List.of(Bytes.utf8("__keyevent@0__:"), Bytes.utf8("__keyevent@1__:"));
+    private static final List<Bytes> KEYSPACES = prefixes("keyspace");
+    private static final List<Bytes> KEYEVENTS = prefixes("keyevent");
 
     private ChannelAccess() {}
 
@@ -25,22 +30,32 @@ final class ChannelAccess {
     }
 
     /** To subscribe to a channel, or to learn that others have. */
-    static Access toListen(Bytes channel) {
-        return isKeyevent(channel) ? Role.READ.anywhere() : Role.READ.on(guardedName(channel));
+    static Access toListen(Databases databases, Bytes channel) {
+        return databaseOf(channel, KEYEVENTS) >= 0 ? Role.READ.anywhere() : toReceive(databases, channel, Bytes.EMPTY);
     }
 
-    static Access toReceive(Bytes channel, Bytes payload) {
-        return Role.READ.on(isKeyevent(channel) ? payload : guardedName(channel));
+    static Access toReceive(Databases databases, Bytes channel, Bytes payload) {
+        int database = databaseOf(channel, KEYEVENTS);
+        Bytes key = payload;
+        if (database < 0) {
+            database = databaseOf(channel, KEYSPACES);
+            if (database < 0) {
+                return Role.READ.on(channel);
+            }
+            key = Bytes.wrap(
+                    Arrays.copyOfRange(channel.array(), KEYSPACES.get(database).length(), channel.length()));
+        }
+        return Role.READ.on(database == databases.strictNumber() ? 0 : database, key);
     }
 
-    private static boolean isKeyevent(Bytes channel) {
-        return channel.startsWith(KEYEVENTS.getFirst()) || channel.startsWith(KEYEVENTS.getLast());
+    /** Negative if the channel has none of the prefixes. */
+    private static int databaseOf(Bytes channel, List<Bytes> prefixes) {
+        return channel.startsWith(NOTIFICATIONS) ? Iterables.indexOf(prefixes, channel::startsWith) : -1;
     }
 
-    private static Bytes guardedName(Bytes channel) {
-        return channel.startsWith(KEYSPACES.getFirst()) || channel.startsWith(KEYSPACES.getLast())
-                ? Bytes.wrap(
-                        Arrays.copyOfRange(channel.array(), KEYSPACES.getFirst().length(), channel.length()))
-                : channel;
+    private static List<Bytes> prefixes(String word) {
+        return IntStream.range(0, DatabaseKeys.COUNT)
+                .mapToObj(database -> Bytes.utf8("__" + word + "@" + database + "__:"))
+                .toList();
     }
 }

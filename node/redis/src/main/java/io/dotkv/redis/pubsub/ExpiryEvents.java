@@ -1,13 +1,17 @@
 package io.dotkv.redis.pubsub;
 
 import io.dotkv.bus.Bus;
+import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.ExpiryListener;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +49,15 @@ public final class ExpiryEvents implements ExpiryListener {
 
     @Override
     public void expired(Bytes key, boolean isStrict) {
-        events.publish(isStrict ? 1 : 0, key, KeyEvent.EXPIRED);
+        int strict = Optional.ofNullable(view)
+                .flatMap(ClusterView::agreement)
+                .map(Agreement::settings)
+                .orElse(KeyspaceSettings.DEFAULT)
+                .strictDatabase();
+        if (isStrict && strict != KeyspaceSettings.NO_STRICT_DATABASE) {
+            events.publish(strict, key, KeyEvent.EXPIRED);
+        } else if (!isStrict && DatabaseKeys.databaseOf(key) != strict) {
+            events.publish(DatabaseKeys.databaseOf(key), DatabaseKeys.nameOf(key), KeyEvent.EXPIRED);
+        }
     }
 }

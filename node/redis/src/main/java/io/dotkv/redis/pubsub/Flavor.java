@@ -5,6 +5,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.proto.bus.v1.Space;
+import io.dotkv.redis.database.Databases;
 import io.dotkv.replication.api.Access;
 import java.util.List;
 
@@ -34,8 +35,8 @@ enum Flavor {
     }
 
     /** A pattern may match channels that its user may not read. Their messages are left out. */
-    Access toListen(Bytes name) {
-        return this == PATTERN ? Access.Role.READ.anywhere() : ChannelAccess.toListen(name);
+    Access toListen(Databases databases, Bytes name) {
+        return this == PATTERN ? Access.Role.READ.anywhere() : ChannelAccess.toListen(databases, name);
     }
 
     Reply message(Bytes subscribed, Bytes channel, Bytes payload) {

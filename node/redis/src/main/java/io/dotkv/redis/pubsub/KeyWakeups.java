@@ -4,6 +4,7 @@ import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusListener;
 import io.dotkv.bus.Topic;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.bus.v1.Space;
 import io.dotkv.redis.blocking.WakeUps;
@@ -58,7 +59,10 @@ public record KeyWakeups(Bus bus) implements WakeUps {
         }
     }
 
+    /** Nodes of format 4 know the number 1 by its own space, so it keeps that space whichever database is strict. */
     private static Topic topicOf(int database, Key key) {
-        return new Topic(database == 0 ? Space.ORDINARY_KEY : Space.STRICT_KEY, key.bytes());
+        return database == 1
+                ? new Topic(Space.STRICT_KEY, key.bytes())
+                : new Topic(Space.ORDINARY_KEY, DatabaseKeys.stored(database, key.bytes()));
     }
 }

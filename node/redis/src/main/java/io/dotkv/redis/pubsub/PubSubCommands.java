@@ -19,7 +19,6 @@ import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Result;
 import java.util.List;
 import java.util.Set;
@@ -90,7 +89,9 @@ public final class PubSubCommands {
         List<Topic> topics = names.stream().map(flavor::topic).toList();
         return allowed(
                 session,
-                names.stream().map(flavor::toListen).toList(),
+                names.stream()
+                        .map(each -> flavor.toListen(session.databases(), each))
+                        .toList(),
                 () -> subscriberOf(session).subscribe(flavor, topics));
     }
 
@@ -139,10 +140,15 @@ public final class PubSubCommands {
         return switch (name) {
             case "channels", "shardchannels" -> {
                 requireAtMost(1, name, words);
-                yield answered(session, any, () -> channels(session.context().caller(), flavor, words));
+                yield answered(session, any, () -> channels(session, flavor, words));
             }
             case "numsub", "shardnumsub" ->
-                answered(session, words.stream().map(flavor::toListen).toList(), () -> counts(flavor, words));
+                answered(
+                        session,
+                        words.stream()
+                                .map(each -> flavor.toListen(session.databases(), each))
+                                .toList(),
+                        () -> counts(flavor, words));
             case "numpat" -> {
                 requireAtMost(0, name, words);
                 yield answered(
@@ -169,11 +175,11 @@ public final class PubSubCommands {
         return allowed(session, access, () -> CompletableFuture.completedFuture(answer.get()));
     }
 
-    private Reply channels(Principal caller, Flavor flavor, List<Bytes> patterns) {
+    private Reply channels(Session session, Flavor flavor, List<Bytes> patterns) {
         patterns.forEach(Flavor.PATTERN::topic);
         return Reply.array(bus.names(flavor.space)
                 .filter(name -> patterns.stream().allMatch(pattern -> Glob.matches(pattern, name)))
-                .filter(name -> caller.has(flavor.toListen(name)))
+                .filter(name -> session.context().caller().has(flavor.toListen(session.databases(), name)))
                 .map(Reply::of)
                 .toList());
     }

@@ -113,7 +113,9 @@ final class Subscriber {
     private void receive(Inbox.Delivery message) {
         if (of(message.flavor()).containsKey(message.subscribed())
                 && session.isAuthenticated()
-                && session.context().caller().has(ChannelAccess.toReceive(message.channel(), message.payload()))) {
+                && session.context()
+                        .caller()
+                        .has(ChannelAccess.toReceive(session.databases(), message.channel(), message.payload()))) {
             session.push(message.flavor().message(message.subscribed(), message.channel(), message.payload()));
         }
     }

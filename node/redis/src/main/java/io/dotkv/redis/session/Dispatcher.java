@@ -70,7 +70,13 @@ final class Dispatcher {
         isDispatching = true;
         try {
             while (!isBusy && !backlog.isEmpty() && session.connection().isWritable()) {
-                begin(backlog.getFirst());
+                if (session.caller().follow(node.databases().strictNumber())) {
+                    begin(backlog.getFirst());
+                } else {
+                    // What the client has read, watched or queued was meant for other keys.
+                    stop();
+                    session.connection().close();
+                }
             }
         } finally {
             isDispatching = false;

@@ -36,7 +36,6 @@ public final class Session {
     private @Nullable Queueing queueing;
     private @Nullable Consumer<@Nullable Reply> blocked;
     private int protocol = 2;
-    private int database;
     private boolean isSubscribed;
     private boolean isClosed;
 
@@ -102,7 +101,7 @@ public final class Session {
     public void reset() {
         List.copyOf(resets).forEach(Runnable::run);
         queueing = null;
-        database = 0;
+        caller.select(0);
         protocol = 2;
     }
 
@@ -172,11 +171,11 @@ public final class Session {
     }
 
     public int database() {
-        return database;
+        return caller.selected();
     }
 
     public void select(int number) {
-        database = number;
+        caller.select(number);
     }
 
     public boolean isSubscribed() {
@@ -219,8 +218,8 @@ public final class Session {
     }
 
     /**
-     * Runs a request of a script. Any thread. A {@link WorkerThread} runs a command of database 0 itself, and often
-     * gets a stage that is complete. Otherwise the stage completes on the scheduler. It never fails.
+     * Runs a request of a script. Any thread. A {@link WorkerThread} runs a command of an available database itself,
+     * and often gets a stage that is complete. Otherwise the stage completes on the scheduler. It never fails.
      */
     public CompletionStage<Reply> call(Keyspace keyspace, Request request) {
         CommandSpec command = commands().find(request.words().getFirst());
@@ -258,7 +257,7 @@ public final class Session {
             case Handler.TwoWays both -> both.alone().run(this, request);
             case Handler.OnKey _, Handler.OnKeys _ ->
                 databases()
-                        .get(database)
+                        .get(database())
                         .run(caller, command.scopeOf(request), keyspace -> runInside(keyspace, command, request));
         };
     }

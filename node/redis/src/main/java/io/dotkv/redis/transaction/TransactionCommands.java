@@ -88,9 +88,7 @@ public final class TransactionCommands {
                 false,
                 all.stream().anyMatch(each -> !each.command().has(Flag.READONLY)));
         Database database = session.databases().get(session.database());
-        if (session.database() == 0
-                && watched.keys().isEmpty()
-                && scope.groups().size() > 1) {
+        if (!database.isStrict() && watched.keys().isEmpty() && scope.groups().size() > 1) {
             return unisolated(
                     session,
                     new Scope(scope.keys(), true, true)
@@ -113,7 +111,7 @@ public final class TransactionCommands {
 
     /** As a pipeline: each request is only as isolated as it is by itself. */
     private static CompletionStage<Reply> unisolated(Session session, Scope separable, List<Queued> all) {
-        Database database = session.databases().get(0);
+        Database database = session.databases().get(session.database());
         return database.run(
                 session.caller(),
                 separable,

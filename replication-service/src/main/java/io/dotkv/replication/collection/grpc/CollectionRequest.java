@@ -158,7 +158,7 @@ final class CollectionRequest {
     /** A read that fails for a reason of its own. */
     <T> Decoded<?, T> refused(Failure failure) {
         return Decoded.<T, T>read(
-                check.passed(new Operation.Invalid<>(failure, List.of(Access.Role.READ.on(key.bytes())))),
+                check.passed(new Operation.Invalid<>(failure, List.of(Access.Role.READ.onStored(key.bytes())))),
                 value -> value);
     }
 

@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.proto.replication.v1.Form;
@@ -73,7 +74,11 @@ public final class RequestCheck {
             wrong(field, "has 1 to " + Key.MAX_BYTES + " bytes, not " + key.size());
             return standIn(key);
         }
-        return new Key(unreserved(field, Bytes.wrap(key.toByteArray())));
+        Key whole = new Key(Bytes.wrap(key.toByteArray()));
+        if (whole.isInternal()) {
+            reserved(field);
+        }
+        return whole;
     }
 
     private Key standIn(ByteString key) {
@@ -87,12 +92,16 @@ public final class RequestCheck {
                 : AlgebraCodec.decode(bytes);
     }
 
-    /** A key or a prefix, which must not select internal rows. */
+    /** A prefix, which must not select internal rows. */
     Bytes unreserved(String field, Bytes bytes) {
-        if (bytes.startsWith(Key.RESERVED)) {
-            wrong(field, "begins with the bytes " + Key.RESERVED + ", which are reserved for internal rows");
+        if (DatabaseKeys.isInternalPrefix(bytes)) {
+            reserved(field);
         }
         return bytes;
+    }
+
+    private void reserved(String field) {
+        wrong(field, "begins with the bytes " + Key.RESERVED + ", which are reserved for internal rows");
     }
 
     /** A prefix or a bound of a scan. At most one of its two forms has bytes. */

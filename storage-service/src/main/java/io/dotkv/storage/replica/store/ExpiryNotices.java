@@ -59,7 +59,7 @@ public final class ExpiryNotices {
                         return read;
                     }
                     ExpiryIndex.Mark mark = EngineKeys.markOf(marks.key());
-                    if (!mark.key().isReserved() && hasExpired(mark, wallMillis)) {
+                    if (!mark.key().isInternal() && hasExpired(mark, wallMillis)) {
                         listener.expired(mark.key().bytes(), false);
                     }
                 }

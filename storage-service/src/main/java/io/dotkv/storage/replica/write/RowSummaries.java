@@ -78,7 +78,7 @@ public final class RowSummaries {
     /** The engine has this row after the batch that is being made. If that fails, nothing is staged any more. */
     void written(Key key, Row row) {
         byte[] bytes = key.bytes().array();
-        if (bytes.length > MOST_KEY_BYTES || key.isReserved()) {
+        if (bytes.length > MOST_KEY_BYTES || key.isInternal()) {
             return;
         }
         int size = limitBytes;

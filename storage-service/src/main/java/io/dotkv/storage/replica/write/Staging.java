@@ -159,7 +159,7 @@ public final class Staging {
         hasGroups |= KeySpace.isGroup(key);
         newBytes += Leaf.sizeBytes(change.after().leaves())
                 + (change.before() == null ? 0 : Leaf.sizeBytes(change.before().leaves()));
-        if (!key.isReserved()) {
+        if (!key.isInternal()) {
             siblings.changed(valuesBefore, valuesOf(change.after()));
         }
         boolean has = !change.after().context().isEmpty();

@@ -1,0 +1,29 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.replication.api.Failure;
+import org.jspecify.annotations.Nullable;
+
+/** What a node knows of its cluster's settings. Any thread. */
+@FunctionalInterface
+public interface AgreedSettings {
+    /** Those of an upgraded cluster in which nobody sets any. */
+    AgreedSettings DEFAULT = () -> KeyspaceSettings.DEFAULT;
+
+    KeyspaceSettings current();
+
+    /** Whether some node of the cluster does not know the new databases, commands and kinds of data. */
+    default boolean isUpgrading() {
+        return false;
+    }
+
+    /** Whether this node's option is about to move the strict database. */
+    default boolean isMoving() {
+        return false;
+    }
+
+    /** Why this node cannot tell yet whether a database other than 0 is the strict one; null if it can. */
+    default @Nullable Failure doubtAbout(int database) {
+        return null;
+    }
+}

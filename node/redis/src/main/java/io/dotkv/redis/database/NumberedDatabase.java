@@ -1,0 +1,56 @@
+package io.dotkv.redis.database;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One of the numbers from 1 on. It stands for the strict keys or for its own available ones, as the cluster has agreed.
+ */
+final class NumberedDatabase implements Database {
+    private final Databases databases;
+    private final Database available;
+    private final Database strict;
+
+    NumberedDatabase(Databases databases, int number) {
+        this.databases = databases;
+        this.available = new AvailableDatabase(databases, number);
+        this.strict = new StrictDatabase(databases, number);
+    }
+
+    @Override
+    public int number() {
+        return available.number();
+    }
+
+    @Override
+    public boolean isStrict() {
+        return number() == databases.strictNumber();
+    }
+
+    @Override
+    public CompletionStage<List<Executed>> run(Requester caller, List<Command> commands) {
+        Failure refusal = databases.enter(caller, number());
+        return refusal == null
+                ? of(caller).run(caller, commands)
+                : CompletableFuture.completedFuture(
+                        List.of(Errors.executed(commands.getFirst(), new Result.NotApplied<>(refusal))));
+    }
+
+    @Override
+    public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
+        Failure refusal = databases.enter(caller, number());
+        return refusal == null
+                ? of(caller).run(caller, scope, program)
+                : CompletableFuture.completedFuture(Errors.of(new Result.NotApplied<>(refusal)));
+    }
+
+    private Database of(Requester caller) {
+        return caller.isStrict(number()) ? strict : available;
+    }
+}

@@ -1,0 +1,184 @@
+package io.dotkv.redis.database;
+
+import com.google.common.base.Throwables;
+import io.dotkv.cluster.api.Agreement;
+import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.NotAgreedException;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.cluster.api.state.SettingsChange;
+import io.dotkv.cluster.api.state.SettingsRecord;
+import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.UpgradeGate;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the settings in the cluster register, and changes them by compare-and-set. It also tells the register this
+ * node's option for the strict database, once for each start. Any thread.
+ */
+public final class SettingsRegister implements AgreedSettings {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsRegister.class);
+    private static final int ATTEMPTS = 50;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Failure NO_CLUSTER =
+            new Failure(Failure.Reason.NO_CLUSTER, "Nothing was done: this node has not joined a cluster yet.");
+    private static final Failure NOT_AGREED = new Failure(
+            Failure.Reason.TOO_FEW_REPLICAS,
+            "The nodes have not agreed on the settings of the databases yet, which needs a majority of them.");
+
+    private final Cluster cluster;
+    private final Scheduler scheduler;
+    private final BooleanSupplier isUpgrading;
+    private final OptionalInt option;
+    private volatile SettingsRecord newest = SettingsRecord.NONE;
+    private volatile @Nullable ClusterView view;
+    private volatile boolean isOptionTold;
+
+    /** @param option the strict database that this node was started with */
+    public SettingsRegister(Cluster cluster, Scheduler scheduler, BooleanSupplier isUpgrading, OptionalInt option) {
+        this.cluster = cluster;
+        this.scheduler = scheduler;
+        this.isUpgrading = isUpgrading;
+        this.option = option;
+    }
+
+    public void start() {
+        var _ = cluster.watch(seen -> seen.agreement().ifPresent(agreed -> {
+            boolean isFirst = view == null;
+            take(agreed.state().settings());
+            view = seen;
+            if (isFirst) {
+                scheduler.execute(this::tellOption);
+            }
+        }));
+    }
+
+    private synchronized void take(SettingsRecord agreed) {
+        if (agreed.revision() > newest.revision()) {
+            int strict = agreed.value().strictDatabase();
+            boolean hasMoved = strict != current().strictDatabase();
+            newest = agreed;
+            if (hasMoved) {
+                LOG.info("the strict database of the Redis port is {}", KeyspaceSettings.shown(strict));
+                warnOfOutdatedOption();
+            }
+        }
+    }
+
+    private void warnOfOutdatedOption() {
+        int strict = current().strictDatabase();
+        if (isOptionTold && option.orElse(strict) != strict) {
+            LOG.warn(
+                    "--redis-strict-database {} has no effect: the cluster has agreed on {}, and this node follows it. Give all nodes the same option",
+                    KeyspaceSettings.shown(option.getAsInt()),
+                    KeyspaceSettings.shown(strict));
+        }
+    }
+
+    /**
+     * Even unchanged settings get a first revision. A node of format 4 cannot read that register, and so cannot join.
+     */
+    private void tellOption() {
+        KeyspaceSettings known = current();
+        CompletionStage<Result<KeyspaceSettings>> told =
+                newest.revision() > 0 && withOption(known).equals(known)
+                        ? Result.done(known)
+                        : update(this::withOption, 1);
+        var _ = told.thenAccept(result -> {
+            isOptionTold = result instanceof Result.Done;
+            warnOfOutdatedOption();
+            if (!isOptionTold) {
+                scheduler.schedule(this::tellOption, PAUSE_NANOS);
+            }
+        });
+    }
+
+    /** A node that is still joining has no number. It proposes nothing, and 0 stands in for its number. */
+    private KeyspaceSettings withOption(KeyspaceSettings before) {
+        ClusterView known = Objects.requireNonNull(view);
+        Agreement agreed = known.agreement().orElseThrow();
+        return before.afterStart(
+                agreed.numberOf(known.self()).orElse(0), option, agreed.state().numbers()::get);
+    }
+
+    @Override
+    public KeyspaceSettings current() {
+        return newest.value();
+    }
+
+    @Override
+    public boolean isUpgrading() {
+        return isUpgrading.getAsBoolean();
+    }
+
+    @Override
+    public boolean isMoving() {
+        return !isOptionTold
+                && view != null
+                && withOption(current()).strictDatabase() != current().strictDatabase();
+    }
+
+    /**
+     * Whether the node may report that it serves. An upgrade goes on only if it does, so a move cannot wait for that.
+     */
+    public boolean isReady() {
+        return view != null && (!isMoving() || isUpgrading());
+    }
+
+    @Override
+    public @Nullable Failure doubtAbout(int database) {
+        if (view == null) {
+            return NO_CLUSTER;
+        } else if (!isMoving() || (database != current().strictDatabase() && database != option.orElse(0))) {
+            return null;
+        }
+        return isUpgrading() ? UpgradeGate.refusal("This node's option --redis-strict-database") : NOT_AGREED;
+    }
+
+    /** Applies a function to the newest settings, and gives the agreed ones. The function may run several times. */
+    public CompletionStage<Result<KeyspaceSettings>> update(UnaryOperator<KeyspaceSettings> change) {
+        return update(change, ATTEMPTS);
+    }
+
+    private CompletionStage<Result<KeyspaceSettings>> update(UnaryOperator<KeyspaceSettings> change, int attempts) {
+        ClusterView known = view;
+        if (known == null
+                || known.agreement().orElseThrow().numberOf(known.self()).isEmpty()) {
+            return Result.refused(NO_CLUSTER);
+        } else if (isUpgrading() || !Feature.REDIS_FAMILIES.isIn(known.format())) {
+            return Result.refused(UpgradeGate.refusal("A setting of the databases"));
+        }
+        SettingsRecord before = newest;
+        KeyspaceSettings after = change.apply(before.value());
+        SettingsRecord wanted = before.revision() > 0 && after.equals(before.value())
+                ? before
+                : new SettingsRecord(before.revision() + 1, after);
+        return cluster.agreeOn(known.identity().clusterId(), new SettingsChange(wanted))
+                .thenCompose(_ -> {
+                    take(wanted);
+                    return Result.done(after);
+                })
+                .exceptionallyCompose(thrown -> attempts > 1 && isStale(thrown)
+                        ? CompletableFuture.completedFuture(attempts - 1)
+                                .thenComposeAsync(
+                                        left -> update(change, left), task -> scheduler.schedule(task, PAUSE_NANOS))
+                        : CompletableFuture.completedFuture(new Result.Unknown<>(NOT_AGREED)));
+    }
+
+    private static boolean isStale(Throwable thrown) {
+        return Throwables.getRootCause(thrown) instanceof NotAgreedException refused
+                && refused.refusal().isPresent();
+    }
+}
