@@ -3,6 +3,7 @@ package io.dotkv.commands;
 /** Ends a command with an error, and without any change. */
 public final class CommandException extends RuntimeException {
 
+    public static final String SEVERAL_KINDS = "ERR the key holds several types; move each by itself";
     public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
     /** @param text begins with a code, such as {@code ERR} */

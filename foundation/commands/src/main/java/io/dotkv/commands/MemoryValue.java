@@ -92,14 +92,7 @@ public final class MemoryValue implements KeyState {
         kind = edit.kind() == null ? kind : edit.kind();
         string = Objects.requireNonNullElse(edit.string(), string);
         expiresMillis = edit.expiry().orElse(expiresMillis);
-        edit.elements()
-                .forEach((name, change) -> replace(
-                        name,
-                        switch (change) {
-                            case Edit.Put put -> put.element();
-                            case Edit.Add add -> add.result();
-                            case Edit.Remove _ -> null;
-                        }));
+        edit.elements().forEach((name, change) -> replace(name, change.after()));
         if (kind != Kind.STRING && byName.isEmpty()) {
             clear();
         }
@@ -209,6 +202,11 @@ public final class MemoryValue implements KeyState {
         Bytes from = Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(fromHash << 1).array());
         return byDigest.tailMap(from, true).values().iterator();
+    }
+
+    @Override
+    public boolean hasAllBefore(Kind of, Bytes name) {
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dotkv.commands;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.KeyState;
@@ -13,8 +14,25 @@ import org.jspecify.annotations.Nullable;
  * @param id random, and the same for each attempt of the command. Ids of list elements and random choices follow from
  *     it
  * @param maxValueBytes of a string, a field's value or a list element
+ * @param writer {@linkplain #writerOf stands for} the actor that writes the edit; 0 if the key has no concurrent
+ *     writers, as a strict key
  */
-public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes) {
+public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes, long writer) {
+
+    private static final int NODE_BITS = 16;
+    private static final int BOOT_BITS = 24;
+
+    /** A key that is only read, or has no concurrent writers. */
+    public Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes) {
+        this(state, edit, nowMillis, id, maxValueBytes, 0);
+    }
+
+    /** A number that no other actor has: its node and its boot in 40 bits, or a negative number if they need more. */
+    public static long writerOf(Actor actor) {
+        return actor.node() >> NODE_BITS == 0 && actor.boot() >> BOOT_BITS == 0
+                ? ((long) actor.node() << BOOT_BITS) | actor.boot()
+                : -(((long) actor.node() << Integer.SIZE) | actor.boot());
+    }
 
     boolean exists() {
         return state.kind() != null;

@@ -49,9 +49,7 @@ final class SlotElements {
         SequencedMap<Bytes, Edit.Change> changed = slot.edit().elements();
         return switch (changed.isEmpty() ? null : changed.get(name)) {
             case null -> exists ? slot.state().element(kind, name) : null;
-            case Edit.Put put -> put.element();
-            case Edit.Add add -> add.result();
-            case Edit.Remove _ -> null;
+            case Edit.Change change -> change.after();
         };
     }
 

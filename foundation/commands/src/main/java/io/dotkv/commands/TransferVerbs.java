@@ -10,6 +10,7 @@ import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
+import io.dotkv.kernel.collections.StreamRecords;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * is three words: name, rank and value. A string is one element with only a value.
  *
  * <pre>
- * .describe [KIND]                         kind or nil, size or length, expiry
+ * .describe [KIND [ALONE]]                 kind or nil, size or length, expiry. ALONE refuses a key of several kinds
  * .page KIND CURSOR COUNT [option...]      next cursor, size, expiry, elements. The first and last cursor are empty
  * .pop KIND COUNT [REV]                    the elements of a first page, which it removes
  * .load KIND REPLACE EXPIRY element...     the new size. REPLACE is 0 or 1; EXPIRY is a time, 0 for none, -1 to keep it
@@ -112,6 +113,10 @@ final class TransferVerbs {
     }
 
     private static Reply describe(List<Bytes> words, Slot slot) {
+        CommandException.unless(
+                words.size() < 2
+                        || Stream.of(Kind.values()).filter(slot.state()::has).count() < 2,
+                CommandException.SEVERAL_KINDS);
         Kind kind = words.isEmpty() ? slot.state().kind() : kindOf(words.getFirst());
         return Reply.array(
                 kind == null || !slot.holds(kind)
@@ -141,7 +146,7 @@ final class TransferVerbs {
 
     private static Reply pop(List<Bytes> words, Slot slot) {
         Kind kind = kindOf(words.get(0));
-        if (!kind.isOrdered()) {
+        if (!kind.isOrdered() || kind == Kind.STREAM) {
             throw CommandException.syntax();
         }
         SlotElements elements = new SlotElements(slot, kind);
@@ -217,16 +222,22 @@ final class TransferVerbs {
         for (int index = 0; index < triples.size() / 3; index++) {
             Bytes name = triples.get(3 * index);
             Bytes value = triples.get(3 * index + 2);
-            size += !kind.hasNames() || elements.get(name) == null ? 1 : 0;
+            size += kind.order() == Kind.Order.POSITION || elements.get(name) == null ? 1 : 0;
             elements.put(
                     switch (kind.order()) {
                         case NONE -> kind.hasValues() ? Element.field(name, value) : Element.member(name);
                         case SCORE -> Element.scored(name, scoreOf(triples.get(3 * index + 1)));
+                        case GIVEN -> checkedRecord(new Element(name, triples.get(3 * index + 1), value));
                         case POSITION ->
                             new Element(ListPositions.name(id, index), ListPositions.beyond(tail, index + 1L), value);
                     });
         }
         return size;
+    }
+
+    private static Element checkedRecord(Element record) {
+        CommandException.unless(StreamRecords.isValid(record), "ERR an element is no record of a stream");
+        return record;
     }
 
     private static double scoreOf(Bytes rank) {

@@ -7,6 +7,7 @@ import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
+import io.dotkv.kernel.collections.StreamRecords;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
  * hash          mark, 'h', a name and a value for each
  * sorted set    mark, 'z', a name and a rank for each
  * list          mark, 'l', a value for each, in order
+ * stream        mark, 'x', a name, a rank and a value for each record
  * </pre>
  *
  * Each name, rank and value follows its length, which has seven bits in a byte, the low ones first.
@@ -40,10 +42,10 @@ final class ValueFormat {
         out.write(kind.letter());
         out.writeBytes(state.string().array());
         state.walk(kind, Range.ALL, false, 0).forEachRemaining(element -> {
-            if (kind.hasNames()) {
+            if (kind.order() != Kind.Order.POSITION) {
                 writePart(out, element.name());
             }
-            if (kind.hasScores()) {
+            if (kind.hasScores() || kind.order() == Kind.Order.GIVEN) {
                 writePart(out, element.rank());
             }
             if (kind.hasValues()) {
@@ -95,13 +97,18 @@ final class ValueFormat {
     }
 
     private static Element readElement(Kind kind, int index, ByteBuffer in) {
-        Bytes name = kind.hasNames() ? readPart(in) : ListPositions.rank(index);
+        Bytes name = kind.order() == Kind.Order.POSITION ? ListPositions.rank(index) : readPart(in);
         Bytes rank = switch (kind.order()) {
             case NONE -> Bytes.EMPTY;
             case SCORE -> Scores.encode(Scores.decode(readPart(in)));
             case POSITION -> name;
+            case GIVEN -> readPart(in);
         };
-        return new Element(name, rank, kind.hasValues() ? readPart(in) : Bytes.EMPTY);
+        Element element = new Element(name, rank, kind.hasValues() ? readPart(in) : Bytes.EMPTY);
+        if (kind == Kind.STREAM && !StreamRecords.isValid(element)) {
+            throw new IllegalArgumentException("an element is no record of a stream");
+        }
+        return element;
     }
 
     private static Bytes readPart(ByteBuffer in) {

@@ -41,6 +41,7 @@ public final class ContentCodec {
                 case MAP -> message.setMap(map(content));
                 case SORTED_SET -> message.setSortedSet(sortedSet(content));
                 case LIST -> message.setList(list(content));
+                case STREAM -> {}
             }
         }
         content.large().forEach(type -> message.addLarge(encode(type)));
@@ -125,6 +126,7 @@ public final class ContentCodec {
             case MAP -> DataType.MAP;
             case SORTED_SET -> DataType.SORTED_SET;
             case LIST -> DataType.LIST;
+            case STREAM -> DataType.STREAM;
         };
     }
 }

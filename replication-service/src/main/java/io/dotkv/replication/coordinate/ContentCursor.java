@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 record ContentCursor(Kind kind, Bytes after) {
 
-    private static final Pattern TOKEN = Pattern.compile("e([0-3])((?:[0-9a-f]{32})?)");
+    private static final Pattern TOKEN = Pattern.compile("e([0-4])((?:[0-9a-f]{32})?)");
 
     static Optional<ContentCursor> parse(String token) {
         Matcher parts = TOKEN.matcher(token);

@@ -59,7 +59,7 @@ final class UniqueElements implements CommandHistory {
             case SET -> "SADD " + key + " " + String.join(" ", names);
             case HASH -> "HSET " + key + " " + String.join(" v ", names) + " v";
             case SORTED_SET -> "ZADD " + key + " 1 " + String.join(" 1 ", names);
-            case LIST, STRING -> "RPUSH " + key + " " + String.join(" ", names);
+            case LIST, STRING, STREAM -> "RPUSH " + key + " " + String.join(" ", names);
         };
         return new Pipeline(0, List.of(line), answer -> {
             switch (answer.ending()) {
@@ -100,7 +100,7 @@ final class UniqueElements implements CommandHistory {
             case SET -> List.of("SCARD " + key, "SMEMBERS " + key);
             case HASH -> List.of("HLEN " + key, "HKEYS " + key);
             case SORTED_SET -> List.of("ZCARD " + key, "ZRANGE " + key + " 0 -1");
-            case LIST, STRING -> List.of("LLEN " + key, "LRANGE " + key + " 0 -1");
+            case LIST, STRING, STREAM -> List.of("LLEN " + key, "LRANGE " + key + " 0 -1");
         };
         return List.of(new Pipeline(0, lines, answer -> {
             foundSize = Integer.parseInt(answer.words().getFirst());

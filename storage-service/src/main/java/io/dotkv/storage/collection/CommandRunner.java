@@ -115,7 +115,10 @@ public final class CommandRunner {
         try {
             Reply reply;
             try (state) {
-                reply = replyOf(command, new Slot(state, edit, attempt.nowMillis, attempt.id, maxValueBytes));
+                reply = replyOf(
+                        command,
+                        new Slot(
+                                state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
             }
             if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes version)) {
                 long stamp = ports.rows().staging().stamps().of(key, attempt.id.high());

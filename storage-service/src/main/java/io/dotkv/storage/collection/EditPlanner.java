@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
@@ -14,7 +15,6 @@ import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.collection.ElementPlace.RowSize;
-import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -70,11 +70,8 @@ final class EditPlanner {
     }
 
     private static long sizeOf(Edit.Change change) {
-        return switch (change) {
-            case Edit.Put(Element element) -> element.sizeBytes();
-            case Edit.Add(Element result, BigDecimal _) -> result.sizeBytes();
-            case Edit.Remove _ -> 0;
-        };
+        Element after = change.after();
+        return after == null ? 0 : after.sizeBytes();
     }
 
     void plan() {
@@ -103,7 +100,7 @@ final class EditPlanner {
         List<Leaf> leaves = edit.clears() ? List.of() : state.live();
         Set<Bytes> inline = changedAmong(leaves, kind);
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
-        boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT);
+        boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT) || needsRows(kind);
         if (spills && !wasLarge) {
             require(Feature.LARGE_COLLECTIONS);
         }
@@ -115,29 +112,18 @@ final class EditPlanner {
         boolean removesLarge = false;
         for (Map.Entry<Bytes, Edit.Change> each : edit.elements().sequencedEntrySet()) {
             Bytes name = each.getKey();
-            ElementPlace place = ElementPlace.of(spills, inline.contains(name), !(each.getValue() instanceof Edit.Add));
-            switch (each.getValue()) {
-                case Edit.Put(Element element)
-                when place == ElementPlace.INLINE -> write.inline().put(kind, element, expiresMillis);
-                case Edit.Add add
-                when place == ElementPlace.INLINE -> write.inline().add(kind, add, expiresMillis);
-                case Edit.Add add -> write.element(kind, name).add(kind, add, 0);
-                case Edit.Put(Element element) -> {
-                    write.element(kind, name).put(kind, element, 0);
-                    if (place == ElementPlace.BOTH) {
-                        leaving.add(name);
-                    }
+            Edit.Change change = each.getValue();
+            if (change instanceof Edit.Remove) {
+                // Both places: another replica may have missed the write that moved the element.
+                if (wasLarge) {
+                    write.element(kind, name).remove(_ -> true);
+                    removesLarge = true;
                 }
-                case Edit.Remove _ -> {
-                    // Both places: another replica may have missed the write that moved the element.
-                    if (wasLarge) {
-                        write.element(kind, name).remove(_ -> true);
-                        removesLarge = true;
-                    }
-                    if (inline.contains(name)) {
-                        leaving.add(name);
-                    }
+                if (inline.contains(name)) {
+                    leaving.add(name);
                 }
+            } else if (planWrite(kind, change, spills, inline.contains(name)) == ElementPlace.BOTH) {
+                leaving.add(name);
             }
         }
         if (removesLarge || !leaving.isEmpty()) {
@@ -146,6 +132,37 @@ final class EditPlanner {
                             && ElementLeaves.kindOf(leaf) == kind
                             && leaving.contains(ElementLeaves.nameOf(leaf)));
         }
+    }
+
+    /** Writes one element, and returns where. */
+    private ElementPlace planWrite(Kind kind, Edit.Change change, boolean spills, boolean isInline) {
+        Element element = Objects.requireNonNull(change.after());
+        ElementPlace place = ElementPlace.of(spills, isInline, !(change instanceof Edit.Add));
+        RowEdit row = place == ElementPlace.INLINE ? write.inline() : write.element(kind, element.name());
+        long millis = place == ElementPlace.INLINE ? expiresMillis : ownExpiry(kind, change);
+        if (change instanceof Edit.Add add) {
+            row.add(kind, add, millis);
+        } else if (change instanceof Edit.Expire && place == ElementPlace.ROW) {
+            row.renew(millis);
+        } else {
+            row.put(kind, element, millis);
+        }
+        return place;
+    }
+
+    /**
+     * In the row of the key, the expiry of a leaf is that of the key, so a field with its own cannot be there. Records
+     * of a stream would stay there for good, and be written again with each head.
+     */
+    private boolean needsRows(Kind kind) {
+        return kind == Kind.STREAM
+                || (kind == Kind.HASH
+                        && Iterables.any(edit.elements().sequencedValues(), change -> ownExpiry(kind, change) != 0));
+    }
+
+    private static long ownExpiry(Kind kind, Edit.Change change) {
+        Element field = kind == Kind.HASH ? change.after() : null;
+        return field == null ? 0 : field.expiresMillis();
     }
 
     /** The names of the changed elements that have one of these leaves. */

@@ -7,7 +7,9 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.DamagedRowException;
@@ -85,6 +87,11 @@ final class ElementIndex {
 
     long size() {
         return header.size;
+    }
+
+    /** How many records of a stream are entries. */
+    long entries() {
+        return header.entries;
     }
 
     boolean isCounted() {
@@ -203,6 +210,9 @@ final class ElementIndex {
             digests.wipe();
         }
         header.size = 0;
+        header.entries = 0;
+        header.expiring = 0;
+        header.hasSubtotals = true;
         header.highest = DotSet.EMPTY;
     }
 
@@ -239,6 +249,7 @@ final class ElementIndex {
         }
         if (keys.kind().isOrdered() && !leaves.isEmpty()) {
             Bytes place = ElementLeaves.element(keys.kind(), leaves).order();
+            header.entries += keys.kind() == Kind.STREAM && StreamRecords.ENTRIES.contains(place) ? sign : 0;
             if (sign > 0) {
                 order.add(place, digest);
             } else {

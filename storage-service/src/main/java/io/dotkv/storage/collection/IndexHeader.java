@@ -17,6 +17,15 @@ final class IndexHeader {
     /** Those with a leaf that is not deleted. */
     long size;
 
+    /** Of those, the entries of a stream. */
+    long entries;
+
+    /** Of those, the fields of a hash that expire. */
+    long expiring;
+
+    /** False for a header of folder format 4, which has neither of these two numbers. */
+    boolean hasSubtotals = true;
+
     /** The most rows that were deleted and not yet swept at one time. The engine may still have to pass them. */
     long mostDeleted;
 
@@ -52,6 +61,10 @@ final class IndexHeader {
         write(writer, countedUpTo);
         write(writer, sweptUpTo);
         writer.writeVarint(mostDeleted);
+        if (hasSubtotals) {
+            writer.writeVarint(entries);
+            writer.writeVarint(expiring);
+        }
         writer.writeChecksum();
         return writer.toByteArray();
     }
@@ -68,6 +81,11 @@ final class IndexHeader {
         header.countedUpTo = read(reader);
         header.sweptUpTo = read(reader);
         header.mostDeleted = reader.readVarint();
+        header.hasSubtotals = reader.remaining() > 0;
+        if (header.hasSubtotals) {
+            header.entries = reader.readVarint();
+            header.expiring = reader.readVarint();
+        }
         reader.expectEnd();
         return header;
     }

@@ -62,6 +62,12 @@ final class LargeCollection implements AutoCloseable {
         return live(row);
     }
 
+    /** Whether an element has a row, and the clock has no gap below the dots of its leaves. */
+    boolean hasAllBefore(Bytes name) {
+        List<Leaf> leaves = leaves(name);
+        return !leaves.isEmpty() && ports.rows().clock().base().containsAll(Row.dotsOf(leaves));
+    }
+
     @Nullable
     Row knownRow(Key key) {
         return known.get(key);

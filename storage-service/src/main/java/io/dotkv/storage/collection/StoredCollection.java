@@ -12,6 +12,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
+import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.types.ElementLeaves;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,7 +88,14 @@ final class StoredCollection {
         return leaves.isEmpty() ? null : ElementLeaves.element(kind, leaves);
     }
 
+    boolean hasAllBefore(Bytes name) {
+        return large != null && large.hasAllBefore(name);
+    }
+
     long count(Range range) {
+        if (kind == Kind.STREAM && large != null && inline.isEmpty() && range.equals(StreamRecords.ENTRIES)) {
+            return large.index().entries();
+        }
         int near = Iterators.advance(walk(range, false), FAR);
         if (near < FAR) {
             return near;

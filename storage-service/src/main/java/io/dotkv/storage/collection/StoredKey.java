@@ -158,6 +158,11 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return Iterators.transform(found, each -> each.element().get());
     }
 
+    @Override
+    public boolean hasAllBefore(Kind kind, Bytes name) {
+        return collection(kind).hasAllBefore(name);
+    }
+
     /** A change writes or removes a leaf, or renews one. That of an element row writes the head. */
     @Override
     public Bytes version() {

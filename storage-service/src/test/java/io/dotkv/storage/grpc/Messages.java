@@ -121,7 +121,7 @@ public final class Messages {
 
     private static TypeChange change(DataType type, RandomSource random) {
         return switch (type) {
-            case SORTED_SET, LIST -> throw new IllegalArgumentException("no update changes a " + type);
+            case SORTED_SET, LIST, STREAM -> throw new IllegalArgumentException("no update changes a " + type);
             case REGISTER ->
                 random.nextInt(2) == 0
                         ? new TypeChange.Put(Samples.bytes(random, 20))

@@ -13,7 +13,6 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;
-import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.types.ElementLeaves;
@@ -41,6 +40,7 @@ final class CollectionCommands {
 
     static final Key KEY = Key.of("collection");
 
+    private static final List<Kind> KINDS = List.of(Kind.SET, Kind.HASH, Kind.SORTED_SET, Kind.LIST);
     private static final Requests.Execute.Mode ANYWAY =
             new Requests.Execute.Mode(Requests.Execute.Retries.ELSEWHERE, true, false);
 
@@ -60,7 +60,7 @@ final class CollectionCommands {
         boolean hasShortNames = random.nextInt(10) == 0;
         this.random = random;
         this.wallMillis = wallMillis;
-        this.kind = ElementRows.kinds().get(random.nextInt(ElementRows.kinds().size()));
+        this.kind = KINDS.get(random.nextInt(KINDS.size()));
         this.padding = " ".repeat(hasShortNames ? 0 : 3_000);
         this.names = hasShortNames ? 140 : 12;
     }
@@ -89,13 +89,13 @@ final class CollectionCommands {
             case SET -> "sadd";
             case HASH -> "hset";
             case SORTED_SET -> "zadd";
-            case LIST, STRING -> random.nextInt(3) == 0 ? "lpush" : "rpush";
+            case LIST, STRING, STREAM -> random.nextInt(3) == 0 ? "lpush" : "rpush";
         };
         List<String> words = put.stream()
                 .flatMap(name -> switch (kind) {
                     case HASH -> Stream.of(name + padding, "" + number);
                     case SORTED_SET -> Stream.of("" + number, name + padding);
-                    case SET, LIST, STRING -> Stream.of(name + padding);
+                    case SET, LIST, STRING, STREAM -> Stream.of(name + padding);
                 })
                 .toList();
         return change(peer, verb, words, (done, execution) -> {
@@ -201,7 +201,8 @@ final class CollectionCommands {
                     case HASH -> run(peer, "hgetall", List.of()).reply();
                     case SORTED_SET ->
                         run(peer, "zrange", List.of("0", "-1", "withscores")).reply();
-                    case LIST, STRING -> run(peer, "lrange", List.of("0", "-1")).reply();
+                    case LIST, STRING, STREAM ->
+                        run(peer, "lrange", List.of("0", "-1")).reply();
                 });
         int width = kind == Kind.HASH || kind == Kind.SORTED_SET ? 2 : 1;
         SequencedMap<String, Long> elements = new LinkedHashMap<>();

@@ -134,6 +134,7 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
             case MAP -> DataType.MAP;
             case SORTED_SET -> DataType.SORTED_SET;
             case LIST -> DataType.LIST;
+            case STREAM -> DataType.STREAM;
         };
     }
 }

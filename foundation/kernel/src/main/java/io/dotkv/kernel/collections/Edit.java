@@ -18,7 +18,19 @@ import org.jspecify.annotations.Nullable;
 public final class Edit {
 
     /** A change of one element. */
-    public sealed interface Change {}
+    public sealed interface Change {
+
+        /** The element after the change; null if it is gone. */
+        default @Nullable Element after() {
+            return switch (this) {
+                case Put put -> put.element();
+                case Add add -> add.result();
+                case AddDecimal add -> add.result();
+                case Expire expire -> expire.element();
+                case Remove _ -> null;
+            };
+        }
+    }
 
     /** Writes an element, also one that is there already: that makes it survive a concurrent removal. */
     public record Put(Element element) implements Change {}
@@ -30,6 +42,16 @@ public final class Edit {
      */
     public record Add(Element result, BigDecimal amount) implements Change {}
 
+    /**
+     * Adds to the decimal number of a field.
+     *
+     * @param amount exactly the result minus the present number, which is 0 for an absent field
+     */
+    public record AddDecimal(Element result, BigDecimal amount) implements Change {}
+
+    /** Changes only the {@linkplain Element#expiresMillis expiry} of a field that is there. */
+    public record Expire(Element element) implements Change {}
+
     /** Removes an element that is there. */
     public record Remove() implements Change {}
 
@@ -40,6 +62,7 @@ public final class Edit {
     private @Nullable Kind kind;
     private @Nullable Bytes string;
     private OptionalLong amount = OptionalLong.empty();
+    private @Nullable BigDecimal decimalAmount;
     private OptionalLong expiry = OptionalLong.empty();
     private @Nullable LinkedHashMap<Bytes, Change> elements;
 
@@ -59,6 +82,12 @@ public final class Edit {
         amount = OptionalLong.of(added);
     }
 
+    /** Adds to the decimal number that the string is. An absent one counts as 0. */
+    public void addDecimalToString(BigDecimal added, Bytes result) {
+        putString(result);
+        decimalAmount = added;
+    }
+
     public void put(Kind of, Element element) {
         change(of, element.name(), new Put(element));
     }
@@ -72,6 +101,15 @@ public final class Edit {
 
     public void add(Kind of, Element result, BigDecimal added) {
         change(of, result.name(), new Add(result, added));
+    }
+
+    public void addDecimal(Kind of, Element result, BigDecimal added) {
+        change(of, result.name(), new AddDecimal(result, added));
+    }
+
+    /** @param field as it is in the hash, but with its new expiry */
+    public void expire(Element field) {
+        change(Kind.HASH, field.name(), new Expire(field));
     }
 
     public void remove(Kind of, Bytes name) {
@@ -125,6 +163,11 @@ public final class Edit {
     /** What it adds to the string, if that is how it writes one. */
     public OptionalLong amount() {
         return amount;
+    }
+
+    /** The same for a decimal number. */
+    public @Nullable BigDecimal decimalAmount() {
+        return decimalAmount;
     }
 
     public OptionalLong expiry() {

@@ -1,6 +1,7 @@
 package io.dotkv.kernel.collections;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Leaf;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,7 +11,8 @@ import java.util.Arrays;
  * One element of a collection.
  *
  * @param name identifies it: the member of a set or sorted set, the field of a hash, or a unique id in a list
- * @param rank places it: a {@linkplain Scores score} in a sorted set, a position in a list; otherwise empty
+ * @param rank places it: a {@linkplain Scores score} in a sorted set, a position in a list or a stream.
+ *     Of a field that expires, it is that time. Otherwise it is empty
  * @param value of a field or a list element; otherwise empty
  */
 public record Element(Bytes name, Bytes rank, Bytes value) {
@@ -44,6 +46,23 @@ public record Element(Bytes name, Bytes rank, Bytes value) {
     /** The score of an element of a sorted set. */
     public double score() {
         return Scores.decode(rank);
+    }
+
+    /** When a field of a hash is gone, in milliseconds since 1970; 0 if it has no expiry of its own. */
+    public long expiresMillis() {
+        return rank.isEmpty() ? 0 : ByteBuffer.wrap(rank.array()).getLong();
+    }
+
+    /** The same field with another expiry; 0 for none. */
+    public Element expiring(long millis) {
+        return new Element(name, rankOfExpiry(Leaf.boundedExpiry(millis)), value);
+    }
+
+    /** The rank of a field that expires at a time, or never for 0. */
+    public static Bytes rankOfExpiry(long millis) {
+        return millis == 0
+                ? Bytes.EMPTY
+                : Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(millis).array());
     }
 
     /** Sorted sets and lists ascend by these bytes. */

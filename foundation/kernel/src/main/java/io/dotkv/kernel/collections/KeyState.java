@@ -43,6 +43,12 @@ public interface KeyState {
     /** The elements whose {@linkplain Element#hashOf hash} is at least this one, in the order of their hashes. */
     Iterator<Element> scan(Kind kind, long fromHash);
 
+    /**
+     * Whether this copy of the key has all that the writers of an element wrote before that element. An earlier element
+     * of theirs that is absent was then removed, and cannot arrive later.
+     */
+    boolean hasAllBefore(Kind kind, Bytes name);
+
     /** Bytes that differ after each change of the key. An absent key has none. */
     Bytes version();
 }

@@ -12,7 +12,9 @@ public enum Kind {
     SET("set", 4, 's', Order.NONE, Value.ABSENT),
     HASH("hash", 8, 'h', Order.NONE, Value.PRESENT),
     SORTED_SET("zset", 9, 'z', Order.SCORE, Value.ABSENT),
-    LIST("list", 10, 'l', Order.POSITION, Value.PRESENT);
+    LIST("list", 10, 'l', Order.POSITION, Value.PRESENT),
+    /** Its elements are records: the entries, and the state of writers and consumer groups. */
+    STREAM("stream", 15, 'x', Order.GIVEN, Value.PRESENT);
 
     /** What the {@linkplain Element#rank rank} of an element is. */
     public enum Order {
@@ -21,7 +23,9 @@ public enum Kind {
         /** A number that the client chooses. */
         SCORE,
         /** A place between neighbours. The command chooses the place and the name, and clients see neither. */
-        POSITION
+        POSITION,
+        /** The verb chooses rank and name, and both have a meaning, so a copy of the key keeps them. */
+        GIVEN
     }
 
     private enum Value {
@@ -77,7 +81,7 @@ public enum Kind {
 
     /** Whether clients choose the names of elements. */
     public boolean hasNames() {
-        return order != Order.POSITION;
+        return order == Order.NONE || order == Order.SCORE;
     }
 
     /** Whether a client can add to the value or score of a named element. */

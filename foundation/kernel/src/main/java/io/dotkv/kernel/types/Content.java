@@ -157,6 +157,7 @@ public record Content(
             case MAP -> !fields.isEmpty();
             case SORTED_SET -> !sortedSet.isEmpty();
             case LIST -> !list.isEmpty();
+            case STREAM -> false;
         };
     }
 
@@ -187,7 +188,15 @@ public record Content(
                 case ADD_WINS_SET -> added.add(path.element());
                 case REMOVE_WINS_SET ->
                     (RemoveWinsSet.isAdded(leaf) ? addedUnlessRemoved : removed).add(path.element());
-                case REGISTER, LAST_WRITE, COUNTER, ENABLE_WINS_FLAG, DISABLE_WINS_FLAG, MAP, SORTED_SET, LIST ->
+                case REGISTER,
+                        LAST_WRITE,
+                        COUNTER,
+                        ENABLE_WINS_FLAG,
+                        DISABLE_WINS_FLAG,
+                        MAP,
+                        SORTED_SET,
+                        LIST,
+                        STREAM ->
                     leaves.computeIfAbsent(path.place().type(), _ -> new ArrayList<>())
                             .add(leaf);
             }

@@ -24,7 +24,9 @@ public enum DataType {
     /** Members in the order of their scores. Only commands change it. */
     SORTED_SET(9),
     /** Values in the order of their positions. Only commands change it. */
-    LIST(10);
+    LIST(10),
+    /** Entries in the order of their ids, with consumer groups. Only commands change it. */
+    STREAM(15);
 
     private final int code;
 

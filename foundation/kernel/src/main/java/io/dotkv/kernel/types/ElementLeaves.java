@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * hash         the key's map. A field is its newest register, plus its counter
  * sorted set   9, name, 2: a score     9, name, 3: an actor's share of the increments, as an exact decimal
  * list         10, id, 2: the length of the position, the position, the value
+ * stream       15, name, 2: the length of the rank, the rank, the value
  * </pre>
  *
  * Of concurrent values, scores and positions the newest counts. A leaf that cannot be decoded counts as empty or 0.
@@ -128,7 +129,7 @@ public final class ElementLeaves {
         Parts parts = Parts.of(leaves, pathBytes(name));
         return switch (kind.order()) {
             case SCORE -> Element.scored(name, parts.score());
-            case POSITION -> item(name, parts.value());
+            case POSITION, GIVEN -> item(name, parts.value());
             case NONE -> Element.field(name, parts.string());
         };
     }
@@ -154,7 +155,7 @@ public final class ElementLeaves {
         return switch (kind.order()) {
             case NONE -> element.value();
             case SCORE -> element.rank();
-            case POSITION -> payloadOfItem(element);
+            case POSITION, GIVEN -> payloadOfItem(element);
         };
     }
 

@@ -154,7 +154,7 @@ class PathTest {
     /** Commands write names that updates refuse. */
     private static Bytes bytesOf(LeafPath path) {
         DataType type = path.place().type();
-        boolean isOrdered = type == DataType.SORTED_SET || type == DataType.LIST;
+        boolean isOrdered = type.isOrdered();
         ByteWriter rest = new ByteWriter(16);
         if (isOrdered || type.hasElements()) {
             rest.writeBytes(path.element());

@@ -254,7 +254,7 @@ final class TypedHistory {
 
     private TypeChange drawChange(DataType type) {
         return switch (type) {
-            case SORTED_SET, LIST -> throw new IllegalArgumentException("no update changes a " + type);
+            case SORTED_SET, LIST, STREAM -> throw new IllegalArgumentException("no update changes a " + type);
             case REGISTER -> drawPut(Bytes.utf8("value " + events.size()));
             case LAST_WRITE -> new TypeChange.Put(Bytes.utf8("value " + events.size()));
             case COUNTER -> new TypeChange.Increase(random.nextInt(20) - 5);

@@ -89,17 +89,20 @@ final class CopyCommands {
         });
     }
 
-    /** Concurrent writes can leave several kinds. Only one is copied, and the delete would take all. */
+    /**
+     * Concurrent writes can leave several kinds. Only one is copied, and the delete would take all. A replica of format
+     * 4 ignores {@code ALONE}, so each kind that it knows is asked for.
+     */
     private static CompletionStage<Void> requireOneKind(Described source, Keyspace keyspace) {
         List<Command> others = Stream.of(Kind.values())
-                .filter(kind -> kind != source.kind())
-                .map(kind -> Command.of(Verbs.DESCRIBE, source.key(), Bytes.utf8(kind.name())))
+                .filter(kind -> kind != source.kind() && kind != Kind.STREAM)
+                .map(kind -> Command.of(Verbs.DESCRIBE, source.key(), Bytes.utf8(kind.name()), Bytes.utf8("ALONE")))
                 .toList();
         return keyspace.run(others).thenAccept(all -> {
             for (Reply reply : all) {
                 if (!Errors.hasCode(reply, CommandException.WRONG_TYPE)) {
                     Errors.orThrow(reply);
-                    throw new CommandException("ERR the key holds several types; move each by itself");
+                    throw new CommandException(CommandException.SEVERAL_KINDS);
                 }
             }
         });
