@@ -81,8 +81,8 @@ final class ReplyComparison {
             case "pttl", "pexpiretime" -> sameTime(reference(words), actual, 1_000);
             default -> reference(words);
         };
-        String wanted = textOf(verb, expected);
-        String got = textOf(verb, actual);
+        String wanted = textOf(verb, StreamFigures.evened(verb, expected));
+        String got = textOf(verb, StreamFigures.evened(verb, actual));
         if (!wanted.equals(got)) {
             differences.add("\n" + cut(words.toString()) + "\n  Valkey " + cut(wanted) + "\n  DotKV  " + cut(got));
         }

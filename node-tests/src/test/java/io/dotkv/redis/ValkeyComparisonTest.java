@@ -11,6 +11,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verbs;
 import io.dotkv.commands.testkit.CommandForms;
 import io.dotkv.commands.testkit.RandomCommands;
+import io.dotkv.commands.testkit.StreamForms;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
@@ -68,13 +69,15 @@ class ValkeyComparisonTest {
             List<RespClient> nodes = List.of(first, second, third);
             Seeds.run(1, random -> {
                 RandomSource own = new SeededRandom(random.nextLong() + 10L * database + protocol);
-                RandomCommands commands = new RandomCommands(own, "{compared" + database + protocol + "}", forms);
-                assertThat(new ReplyComparison(
-                                        valkey,
-                                        database == 0,
-                                        words -> ReplyComparison.ask(nodes.get(random.nextInt(3)), words))
-                                .differences(commands, Soak.size(200, 5_000)))
-                        .isEmpty();
+                for (List<String> family : List.of(forms, StreamForms.ALL)) {
+                    RandomCommands commands = new RandomCommands(own, "{compared" + database + protocol + "}", family);
+                    assertThat(new ReplyComparison(
+                                            valkey,
+                                            database == 0,
+                                            words -> ReplyComparison.ask(nodes.get(random.nextInt(3)), words))
+                                    .differences(commands, Soak.size(200, 5_000)))
+                            .isEmpty();
+                }
             });
         }
     }

@@ -6,6 +6,9 @@ public final class CommandException extends RuntimeException {
     public static final String SEVERAL_KINDS = "ERR the key holds several types; move each by itself";
     public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
+    /** A verb does not know the name of its key, so the Redis port adds the rest of this error. */
+    public static final String NO_GROUP = "NOGROUP";
+
     /** @param text begins with a code, such as {@code ERR} */
     public CommandException(String text) {
         super(text, null, false, false);

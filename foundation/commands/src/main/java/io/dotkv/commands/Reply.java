@@ -39,7 +39,14 @@ public sealed interface Reply {
         /** An array of arrays with two items each. The list has the items of all pairs in turn. */
         PAIRS,
         /** A message that answers no request. */
-        PUSH
+        PUSH,
+        /** Keys and values in turn. Unlike the other shapes, it is {@link #PAIRS} in RESP2. */
+        PAIRED_MAP;
+
+        /** What a protocol shows of it. */
+        public Shape in(boolean isResp3) {
+            return isResp3 ? this : this == PAIRED_MAP ? PAIRS : ARRAY;
+        }
     }
 
     static Reply of(long value) {

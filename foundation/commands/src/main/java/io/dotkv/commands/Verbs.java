@@ -83,6 +83,8 @@ public final class Verbs {
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
         // A new family goes here, with NEW.addAll.
+        Stream.of(StreamVerbs.ALL, StreamGroupVerbs.ALL, StreamPendingVerbs.ALL, StreamInfoVerbs.ALL)
+                .forEach(NEW::addAll);
         NEW.forEach(verb -> BY_NAME.put(verb.name(), verb));
     }
 
@@ -113,6 +115,10 @@ public final class Verbs {
     public static final Verb SISMEMBER = named("sismember");
     public static final Verb SMISMEMBER = named("smismember");
     public static final Verb SREM = named("srem");
+    public static final Verb XNEWS = named(".xnews");
+    public static final Verb XREAD = named(".xread");
+    public static final Verb XREADGROUP = named(".xreadgroup");
+    public static final Verb XREADY = named(".xready");
     public static final Verb ZADD = named("zadd");
     public static final Verb ZCARD = named("zcard");
     public static final Verb ZINCRBY = named("zincrby");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.testkit.CommandForms;
 import io.dotkv.commands.testkit.RandomCommands;
+import io.dotkv.commands.testkit.StreamForms;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
@@ -32,7 +33,7 @@ class VerbsTest {
 
     @Test
     void everyVerbHasARandomForm() {
-        assertThat(CommandForms.ONE_KEY.stream()
+        assertThat(Stream.concat(CommandForms.ONE_KEY.stream(), StreamForms.ONE_KEY.stream())
                         .flatMap(form ->
                                 Stream.of(form.replace("=", "").split(" ", 2)[0].split("\\|", -1))))
                 .containsAll(Verbs.all().stream()

@@ -53,7 +53,8 @@ public final class SessionClient {
     /** Runs commands between {@code MULTI} and {@code EXEC}, and returns the last reply. */
     public String exec(String... commands) {
         expect("MULTI > OK");
-        Stream.of(commands).forEach(command -> expect(command + " > QUEUED"));
+        Stream.of(commands)
+                .forEach(command -> assertThat(call(command)).as(command).isEqualTo("QUEUED"));
         return call("EXEC");
     }
 

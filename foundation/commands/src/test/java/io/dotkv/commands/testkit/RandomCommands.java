@@ -34,6 +34,7 @@ public final class RandomCommands {
     private final RandomSource random;
     private final String prefix;
     private final List<String> forms;
+    private int streamMillis;
 
     /**
      * @param prefix of all keys
@@ -47,7 +48,9 @@ public final class RandomCommands {
 
     /** All keys that commands name. */
     public List<String> keys() {
-        return Stream.concat(KINDS.stream().flatMap(kind -> Stream.of(kind + 0, kind + 1)), Stream.of("lex"))
+        return Stream.concat(
+                        KINDS.stream().flatMap(kind -> Stream.of(kind + 0, kind + 1)),
+                        Stream.of("stream0", "stream1", "lex"))
                 .map(name -> prefix + name)
                 .toList();
     }
@@ -107,6 +110,9 @@ public final class RandomCommands {
                         : Double.toString((random.nextInt(80) - 40) / 4.0);
             case "$bound" -> oneOf("", "(") + word(oneOf("$score", "$score", "$score", "-inf", "+inf"));
             case "$lex" -> random.nextInt(4) == 0 ? oneOf("-", "+") : oneOf("[", "(") + name();
+            case "$newId" -> ++streamMillis + oneOf("", "-0", "-0", "-*", "-1");
+            case "$id" -> Math.max(0, streamMillis - random.nextInt(12)) + oneOf("", "", "-0", "-1");
+            case "$idBound" -> oneOf("", "(") + word("$id");
             case "$glob" ->
                 oneOf("*", "m1*", "*1", "m?", "m[1-3]*", "m[^1]?", "*1*2*", "\\m1", "m[3-1", "m[]", "m[\\1]", "");
             case "$seconds" -> oneOf("1000000", "2000000", "3000000", "-5");

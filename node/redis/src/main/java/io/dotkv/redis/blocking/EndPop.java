@@ -83,8 +83,8 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     }
 
     @Override
-    public Verb sizeVerb() {
-        return end.isOfList() ? Verbs.LLEN : Verbs.ZCARD;
+    public Command look(Key source) {
+        return Command.of(end.isOfList() ? Verbs.LLEN : Verbs.ZCARD, source);
     }
 
     @Override

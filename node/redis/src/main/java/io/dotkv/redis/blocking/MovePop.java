@@ -3,7 +3,6 @@ package io.dotkv.redis.blocking;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -37,8 +36,8 @@ record MovePop(Key source, Key target, End from, End to) implements Pop {
     }
 
     @Override
-    public Verb sizeVerb() {
-        return Verbs.LLEN;
+    public Command look(Key key) {
+        return Command.of(Verbs.LLEN, key);
     }
 
     @Override

@@ -1,23 +1,35 @@
 package io.dotkv.redis.blocking;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Key;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/** Takes elements from the first of some keys that has any. */
-sealed interface Pop permits EndPop, MovePop {
+/** What a blocking command does once one of its keys has elements. Most take from the first such key. */
+sealed interface Pop permits EndPop, MovePop, StreamRead {
 
     List<Key> sources();
 
-    /** The verb that counts the elements of a source. */
-    Verb sizeVerb();
+    /** Reads how many elements a source has to offer. Waiters with equal commands wait for the same elements. */
+    Command look(Key source);
+
+    /** Whether the waiters of all nodes take turns, for which {@link #look} must count exactly. */
+    default boolean takesTurns() {
+        return true;
+    }
+
+    /** The reply that ends the wait after a look has failed; null to wait on. */
+    default @Nullable Reply afterFailedLook(Key source, Reply error) {
+        return Errors.hasCode(error, CommandException.WRONG_TYPE) ? null : error;
+    }
 
     /** What a program uses that takes from these sources. */
     Scope scopeOf(List<Key> sources);

@@ -11,13 +11,14 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.stream.StreamRequest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The commands that pop from one of several keys, or move an element, with and without waiting. */
+/** The commands that pop from one of several keys, move an element, or read streams, with and without waiting. */
 public final class PopCommands {
 
     private static final KeyPositions TWO = KeyPositions.range(1, 2, 1);
@@ -39,6 +40,8 @@ public final class PopCommands {
         pops.addBoth("rpoplpush", 3, TWO, words -> MovePop.of(words, End.RIGHT, End.LEFT));
         pops.addBoth("lmpop", -4, KeyPositions.counted(1), words -> EndPop.counted(words, true));
         pops.addBoth("zmpop", -4, KeyPositions.counted(1), words -> EndPop.counted(words, false));
+        pops.addRead("xread", -4, Flag.READONLY);
+        pops.addRead("xreadgroup", -7, Flag.WRITE);
         for (End end : End.values()) {
             pops.addBlocking("b" + end.pop, -3, KeyPositions.range(1, -2, 1), words -> EndPop.of(words, end, 0));
         }
@@ -70,6 +73,27 @@ public final class PopCommands {
         };
         table.add(new CommandSpec(
                 name, arity, flags(keys, Flag.WRITE, Flag.BLOCKING), keys, new Handler.TwoWays(alone, nested)));
+    }
+
+    private void addRead(String name, int arity, Flag effect) {
+        Handler.Local alone = (session, request) -> {
+            StreamRequest asked = StreamRequest.of(request);
+            StreamRead read = new StreamRead(asked);
+            return asked.blockMillis() < 0
+                    ? session.databases()
+                            .get(session.database())
+                            .run(
+                                    session.caller(),
+                                    read.scopeOf(read.sources()),
+                                    keyspace -> read.takeFromFirst(session, keyspace))
+                    : new Waiter(session, lines, read, name)
+                            .start(Math.min(MAX_WAIT_NANOS, TimeUnit.MILLISECONDS.toNanos(asked.blockMillis())));
+        };
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                new StreamRead(StreamRequest.of(request)).takeFromFirst(session, keyspace);
+        KeyPositions keys = KeyPositions.STREAMS;
+        table.add(new CommandSpec(
+                name, arity, flags(keys, effect, Flag.BLOCKING), keys, new Handler.TwoWays(alone, nested)));
     }
 
     private static Set<Flag> flags(KeyPositions keys, Flag first, Flag... more) {

@@ -1,7 +1,6 @@
 package io.dotkv.redis.blocking;
 
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
@@ -57,6 +56,11 @@ final class Waiter {
         return sinceNanos;
     }
 
+    /** What it waits for at a key. Any thread, once it has joined the lines. */
+    Command look(Key key) {
+        return pop.look(key);
+    }
+
     Scheduler scheduler() {
         return session.scheduler();
     }
@@ -98,7 +102,7 @@ final class Waiter {
     }
 
     /**
-     * Tries one of its keys, and gives whether the next waiter should. Any thread.
+     * Tries one of its keys, and gives whether the next waiter with the same {@link #look} should. Any thread.
      *
      * @param isTurn tells whether it may pop from a key with so many elements
      * @param caused is told of the serving of those who wait for the target of a move
@@ -119,24 +123,24 @@ final class Waiter {
         if (answer.isDone() || session.isClosed()) {
             return CompletableFuture.completedFuture(true);
         }
-        return run(
-                        new Scope(List.of(key.bytes()), true, false),
-                        keyspace -> keyspace.run(Command.of(pop.sizeVerb(), key)))
+        return run(new Scope(List.of(key.bytes()), true, false), keyspace -> keyspace.run(pop.look(key)))
                 .thenCompose(size -> size instanceof Reply.Int(long elements)
                                 && elements > 0
                                 && !session.isClosed()
-                                && isTurn.test(elements)
+                                && (!pop.takesTurns() || isTurn.test(elements))
                         ? run(pop.scopeOf(List.of(key)), keyspace -> pop.takeFrom(session, key, keyspace))
-                                .thenCompose(reply -> ended(reply, elements == 1, caused))
-                        : looked(size));
+                                .thenCompose(reply -> ended(reply, pop.takesTurns() && elements == 1, caused))
+                        : looked(key, size));
     }
 
     /** A key of another kind may be what a later waiter wants. */
-    private CompletionStage<Boolean> looked(Reply size) {
+    private CompletionStage<Boolean> looked(Key key, Reply size) {
         if (size instanceof Reply.Int || Errors.hasCode(size, Errors.NOT_APPLIED)) {
             return CompletableFuture.completedFuture(session.isClosed());
-        } else if (!Errors.hasCode(size, CommandException.WRONG_TYPE)) {
-            answer(size);
+        }
+        Reply error = pop.afterFailedLook(key, size);
+        if (error != null) {
+            answer(error);
         }
         return CompletableFuture.completedFuture(true);
     }
@@ -154,11 +158,12 @@ final class Waiter {
     }
 
     private CompletionStage<Void> deliver(Reply reply) {
-        if (!session.isClosed() || !(reply instanceof Reply.Items)) {
+        List<Command> undo = session.isClosed() && reply instanceof Reply.Items ? pop.undo(reply) : List.of();
+        if (undo.isEmpty()) {
             answer(reply);
             return CompletableFuture.completedFuture(null);
         }
-        List<Command> undo = pop.undo(reply);
+
         Scope scope = new Scope(undo.stream().map(each -> each.key().bytes()).toList(), true, true);
         return run(scope, keyspace -> keyspace.require(undo).thenApply(_ -> Reply.OK))
                 .thenAccept(undone -> {

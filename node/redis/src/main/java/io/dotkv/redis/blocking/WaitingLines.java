@@ -1,13 +1,16 @@
 package io.dotkv.redis.blocking;
 
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Requester;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The waiters of a node, in one line for each key. A round offers the key to the waiters of its line, oldest first,
- * until one finds it empty. A line has one round at a time, and at most one more that is due.
+ * until one finds it empty. The round then skips those who wait for the same, such as the other consumers of a group. A
+ * line has one round at a time, and at most one more that is due.
  *
  * <p>All nodes with a line are woken. A waiter leaves one element for each other node whose first client has waited
  * longer, and its line then defers: it has another round whenever such a node tells of a change. That node may be dead,
@@ -183,8 +187,10 @@ public final class WaitingLines implements Databases.Arrivals {
                 left = List.copyOf(waiters).iterator();
             }
             List<CompletableFuture<?>> caused = new ArrayList<>();
-            var _ = Requester.repeat(() ->
-                            left.hasNext() ? offer(left.next(), caused) : CompletableFuture.completedFuture(false))
+            Set<Command> exhausted = new HashSet<>();
+            var _ = Requester.repeat(() -> left.hasNext()
+                            ? offer(left.next(), exhausted, caused)
+                            : CompletableFuture.completedFuture(false))
                     .whenComplete((_, _) -> {
                         // A caused round may be the next of this line, so that does not wait for it.
                         var _ = CompletableFuture.allOf(caused.toArray(CompletableFuture[]::new))
@@ -194,11 +200,22 @@ public final class WaitingLines implements Databases.Arrivals {
                     });
         }
 
-        private CompletionStage<Boolean> offer(Waiter waiter, List<CompletableFuture<?>> caused) {
+        private CompletionStage<Boolean> offer(
+                Waiter waiter, Set<Command> exhausted, List<CompletableFuture<?>> caused) {
+            Command look = waiter.look(awaited.key());
+            if (exhausted.contains(look)) {
+                return CompletableFuture.completedFuture(true);
+            }
             return waiter.offer(
-                    awaited.key(),
-                    elements -> isTurnOf(waiter, elements),
-                    stage -> caused.add(stage.toCompletableFuture()));
+                            awaited.key(),
+                            elements -> isTurnOf(waiter, elements),
+                            stage -> caused.add(stage.toCompletableFuture()))
+                    .thenApply(isLeft -> {
+                        if (!isLeft) {
+                            exhausted.add(look);
+                        }
+                        return true;
+                    });
         }
 
         private void endRound() {

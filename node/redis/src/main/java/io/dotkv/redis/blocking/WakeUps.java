@@ -59,6 +59,6 @@ public interface WakeUps {
     /** Ends when the other nodes know of the watches so far. */
     CompletionStage<Void> settled();
 
-    /** Follows each addition to a list or sorted set, so it is cheap while nobody watches. */
+    /** Follows each addition to a list, sorted set or stream, so it is cheap while nobody watches. */
     void wake(int database, Key key);
 }

@@ -58,7 +58,7 @@ final class CommandCommand implements Handler.Local {
         KeyPositions keys = command.keys();
         List<Reply> flags = Stream.concat(
                         command.flags().stream().flatMap(flag -> nameOf(flag).stream()),
-                        keys.countAt() > 0 ? Stream.of("movablekeys") : Stream.empty())
+                        keys.countAt() != 0 ? Stream.of("movablekeys") : Stream.empty())
                 .<Reply>map(Reply.Status::new)
                 .toList();
         Reply none = new Reply.Items(Reply.Shape.SET, List.of());

@@ -43,7 +43,7 @@ public final class Databases {
         }
     }
 
-    /** Hears that a list or sorted set has got elements. Any thread. */
+    /** Hears that a list, sorted set or stream has got elements. Any thread. */
     @FunctionalInterface
     public interface Arrivals {
 

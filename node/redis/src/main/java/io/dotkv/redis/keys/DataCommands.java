@@ -16,6 +16,7 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.stream.StreamCommands;
 import io.dotkv.redis.transaction.TransactionCommands;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,7 @@ public final class DataCommands {
                 "wait", 3, Handler.immediate((session, request) -> copies(session, request, replicas.getAsInt()))));
         TransactionCommands.addTo(table);
         PopCommands.addTo(sessions, lines);
+        StreamCommands.addTo(table);
         EachKeyCommands.addTo(table);
         CopyCommands.addTo(table);
         AlgebraRequest.addTo(table);

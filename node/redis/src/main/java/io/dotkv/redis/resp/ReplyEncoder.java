@@ -42,8 +42,7 @@ public final class ReplyEncoder {
             case Reply.Real(double value) when isResp3 -> line(',', Doubles.format(value));
             case Reply.Real(double value) ->
                 bulk(Bytes.utf8(Doubles.format(value)).array());
-            case Reply.Items(Reply.Shape shape, List<Reply> items) ->
-                items(isResp3 ? shape : Reply.Shape.ARRAY, items, isResp3);
+            case Reply.Items(Reply.Shape shape, List<Reply> items) -> items(shape.in(isResp3), items, isResp3);
         }
     }
 
@@ -52,7 +51,7 @@ public final class ReplyEncoder {
             case ARRAY -> head('*', items.size());
             case SET -> head('~', items.size());
             case PUSH -> head('>', items.size());
-            case MAP -> head('%', items.size() / 2);
+            case MAP, PAIRED_MAP -> head('%', items.size() / 2);
             case PAIRS -> head('*', items.size() / 2);
         }
         int index = 0;

@@ -20,7 +20,7 @@ record ToLua(LuaStack stack, boolean isResp3) {
             case Reply.Bulk(Bytes bytes) -> stack.pushString(bytes);
             case Reply.Nil _ when isResp3 -> stack.pushNil();
             case Reply.Nil _ -> stack.pushFalse();
-            case Reply.Items(Reply.Shape shape, List<Reply> items) -> push(isResp3 ? shape : Reply.Shape.ARRAY, items);
+            case Reply.Items(Reply.Shape shape, List<Reply> items) -> push(shape.in(isResp3), items);
         }
     }
 
@@ -29,7 +29,7 @@ record ToLua(LuaStack stack, boolean isResp3) {
             case ARRAY, PUSH -> pushArray(items);
             case PAIRS -> pushArray(Lists.transform(Lists.partition(items, 2), Reply::array));
             case SET -> wrap("set", () -> pushFields(items, 1));
-            case MAP -> wrap("map", () -> pushFields(items, 2));
+            case MAP, PAIRED_MAP -> wrap("map", () -> pushFields(items, 2));
         }
     }
 

@@ -11,12 +11,15 @@ import java.util.List;
  *
  * @param first the first key at a fixed place; 0 if there is none
  * @param last the last one; negative counts from the end, where -1 is the last word
- * @param countAt the word that says how many more keys follow it; 0 if there is none
+ * @param countAt the word that says how many more keys follow it; 0 if there is none, and -1 for {@link #STREAMS}
  */
 public record KeyPositions(int first, int last, int step, int countAt) {
 
     public static final KeyPositions NONE = new KeyPositions(0, 0, 0, 0);
     public static final KeyPositions FIRST = range(1, 1, 1);
+
+    /** The first half of the words after {@code STREAMS}, as of {@code XREAD}. */
+    public static final KeyPositions STREAMS = new KeyPositions(0, 0, 0, -1);
 
     public static KeyPositions range(int first, int last, int step) {
         return new KeyPositions(first, last, step, 0);
@@ -30,8 +33,11 @@ public record KeyPositions(int first, int last, int step, int countAt) {
     /** The keys of a request of the right arity. An invalid count names none: the handler refuses it. */
     public List<Bytes> in(Request request) {
         List<Bytes> words = request.words();
+        if (equals(STREAMS)) {
+            return afterStreams(words);
+        }
         List<Bytes> keys = new ArrayList<>();
-        int end = last < 0 ? words.size() + last : last;
+        int end = last < 0 ? words.size() + last : Math.min(last, words.size() - 1);
         for (int at = first; first > 0 && at <= end; at += step) {
             keys.add(words.get(at));
         }
@@ -42,5 +48,18 @@ public record KeyPositions(int first, int last, int step, int countAt) {
             }
         }
         return keys;
+    }
+
+    /** A group or consumer can be named "streams" too. */
+    private static List<Bytes> afterStreams(List<Bytes> words) {
+        int at = 1;
+        while (at < words.size()) {
+            String option = Argument.option(words.get(at++));
+            if (option.equals("streams")) {
+                return words.subList(at, at + (words.size() - at) / 2);
+            }
+            at += option.equals("group") ? 2 : 0;
+        }
+        return List.of();
     }
 }

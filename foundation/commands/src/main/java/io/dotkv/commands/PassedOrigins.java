@@ -1,0 +1,51 @@
+package io.dotkv.commands;
+
+import io.dotkv.kernel.collections.StreamRecord.Origin;
+import io.dotkv.kernel.collections.StreamRecord.Run;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A set of origins, as runs that neither overlap nor touch. One thread. */
+final class PassedOrigins {
+
+    private final TreeMap<Origin, Run> byFirst = new TreeMap<>();
+
+    PassedOrigins(List<Run> runs) {
+        runs.forEach(run -> add(run.first().token(), run.first().number(), run.lastNumber()));
+    }
+
+    /** The least number of a token, from this one on, that is not in the set. */
+    long firstMissing(long token, long from) {
+        Run run = runFrom(token, from);
+        return run == null ? from : Math.max(from, run.lastNumber() + 1);
+    }
+
+    void add(long token, long first, long last) {
+        if (first > last) {
+            return;
+        }
+        long low = first;
+        long high = last;
+        for (Run run = runFrom(token, last + 1);
+                run != null && run.lastNumber() + 1 >= first;
+                run = runFrom(token, last + 1)) {
+            byFirst.remove(run.first());
+            low = Math.min(low, run.first().number());
+            high = Math.max(high, run.lastNumber());
+        }
+        Origin start = new Origin(token, low);
+        byFirst.put(start, new Run(start, high));
+    }
+
+    List<Run> runs() {
+        return List.copyOf(byFirst.values());
+    }
+
+    /** The last run of a token that begins at or below a number. */
+    private @Nullable Run runFrom(long token, long number) {
+        Map.Entry<Origin, Run> below = byFirst.floorEntry(new Origin(token, number));
+        return below == null || below.getKey().token() != token ? null : below.getValue();
+    }
+}

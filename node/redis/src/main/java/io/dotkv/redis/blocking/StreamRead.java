@@ -1,0 +1,185 @@
+package io.dotkv.redis.blocking;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.stream.MissingGroup;
+import io.dotkv.redis.stream.StreamRequest;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code XREAD} or {@code XREADGROUP}. Each attempt reads all its streams. The first attempt replaces {@code $} by
+ * the last id, and the ids stay the same from then on.
+ */
+final class StreamRead implements Pop {
+
+    private static final Bytes UNDELIVERED = Bytes.utf8(">");
+
+    private final StreamRequest asked;
+    private final List<Key> sources;
+    private List<Bytes> ids;
+
+    StreamRead(StreamRequest asked) {
+        this.asked = asked;
+        this.sources = asked.keys().stream().distinct().toList();
+        this.ids = asked.ids();
+    }
+
+    @Override
+    public List<Key> sources() {
+        return sources;
+    }
+
+    @Override
+    public Command look(Key source) {
+        StreamRequest.Member member = asked.member();
+        return member == null
+                ? new Command(
+                        Verbs.XNEWS,
+                        source,
+                        places().filter(at -> keyAt(at).equals(source))
+                                .map(ids::get)
+                                .toList())
+                : Command.of(Verbs.XREADY, source, member.group(), UNDELIVERED);
+    }
+
+    @Override
+    public boolean takesTurns() {
+        return false;
+    }
+
+    /** A group ends with its stream, whereas {@code XREAD} waits for the next stream under the key. */
+    @Override
+    public @Nullable Reply afterFailedLook(Key source, Reply error) {
+        return asked.member() == null ? Pop.super.afterFailedLook(source, error) : explained(error, source);
+    }
+
+    @Override
+    public Scope scopeOf(List<Key> ready) {
+        return new Scope(sources.stream().map(Key::bytes).toList(), true, asked.member() != null);
+    }
+
+    /** What a group has delivered to a client that has gone stays pending. */
+    @Override
+    public List<Command> undo(Reply reply) {
+        return List.of();
+    }
+
+    @Override
+    public CompletionStage<Reply> takeFrom(Session session, Key source, Keyspace keyspace) {
+        return takeFromFirst(session, keyspace);
+    }
+
+    @Override
+    public CompletionStage<Reply> takeFromFirst(Session session, Keyspace keyspace) {
+        StreamRequest.Member member = asked.member();
+        if (member == null) {
+            return read(keyspace);
+        } else if (ids.size() == 1) {
+            return deliver(keyspace, member);
+        }
+        // A stream without the group must not leave entries of the other streams pending.
+        return keyspace.run(places().map(at -> Command.of(Verbs.XREADY, keyAt(at), member.group(), ids.get(at)))
+                        .toList())
+                .thenCompose(checks -> {
+                    places().forEach(at -> Errors.orThrow(explained(checks.get(at), keyAt(at))));
+                    return deliver(keyspace, member);
+                });
+    }
+
+    private CompletionStage<Reply> read(Keyspace keyspace) {
+        return keyspace.require(
+                        places().map(at -> Command.of(Verbs.XREAD, keyAt(at), ids.get(at), Argument.of(asked.count())))
+                                .toList())
+                .thenApply(replies -> {
+                    ids = replies.stream()
+                            .map(reply -> ((Reply.Bulk) itemsOf(reply).getLast()).bytes())
+                            .toList();
+                    Found found = new Found();
+                    places().forEach(at -> found.add(keyAt(at), replies.get(at), false));
+                    return found.reply();
+                });
+    }
+
+    /**
+     * Goes stream by stream, so that neither a full reply nor a {@code TRYAGAIN} hides entries that count as delivered.
+     */
+    private CompletionStage<Reply> deliver(Keyspace keyspace, StreamRequest.Member member) {
+        Found found = new Found();
+        Iterator<Integer> rest = places().iterator();
+        return Requester.repeat(() -> {
+                    int at = rest.next();
+                    List<Bytes> words = List.of(
+                            member.group(),
+                            member.consumer(),
+                            ids.get(at),
+                            Argument.of(asked.count()),
+                            Bytes.utf8("noack"));
+                    return keyspace.run(new Command(
+                                    Verbs.XREADGROUP, keyAt(at), member.acknowledges() ? words.subList(0, 4) : words))
+                            .thenApply(reply -> {
+                                if (Errors.hasCode(reply, Errors.NOT_APPLIED) && !found.items.isEmpty()) {
+                                    return false;
+                                }
+                                found.add(
+                                        keyAt(at),
+                                        Errors.orThrow(explained(reply, keyAt(at))),
+                                        !ids.get(at).equals(UNDELIVERED));
+                                return rest.hasNext() && found.bytes < Allowance.MAX_BYTES;
+                            });
+                })
+                .thenApply(_ -> found.reply());
+    }
+
+    private Reply explained(Reply reply, Key key) {
+        return MissingGroup.OF_READ.explain(
+                reply, key, Objects.requireNonNull(asked.member()).group());
+    }
+
+    private Stream<Integer> places() {
+        return IntStream.range(0, asked.keys().size()).boxed();
+    }
+
+    private Key keyAt(int place) {
+        return asked.keys().get(place);
+    }
+
+    private static List<Reply> itemsOf(Reply reply) {
+        return ((Reply.Items) reply).items();
+    }
+
+    /** Keys and their entries. */
+    private static final class Found {
+        final List<Reply> items = new ArrayList<>();
+        long bytes;
+
+        void add(Key key, Reply ofVerb, boolean showsEmpty) {
+            Reply entries = itemsOf(ofVerb).getFirst();
+            if (showsEmpty || !itemsOf(entries).isEmpty()) {
+                items.add(Reply.of(key.bytes()));
+                items.add(entries);
+                bytes += Reply.weightBytes(entries);
+            }
+        }
+
+        Reply reply() {
+            return items.isEmpty() ? Reply.NIL_ARRAY : new Reply.Items(Reply.Shape.PAIRED_MAP, items);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.dotkv.redis.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the comparison with Valkey cannot show: waiting, steps and approximate trims. */
+class StreamCommandsTest {
+
+    @AutoClose
+    private final SimulatedRedis redis = new SimulatedRedis();
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void anEntryWakesAllReadersAndOneConsumerOfEachGroup(int database) {
+        SessionClient producer = redis.client(0, database);
+        producer.expect("""
+                XADD s 1 f old > 1-0
+                XGROUP CREATE s a $ > OK
+                XGROUP CREATE s b $ > OK""");
+        List<SessionClient> waiters = Stream.of(
+                        "XREAD BLOCK 0 STREAMS s 9",
+                        "XREADGROUP GROUP a first BLOCK 0 STREAMS s >",
+                        "XREADGROUP GROUP a second BLOCK 0 STREAMS s >",
+                        "XREADGROUP GROUP b first BLOCK 0 STREAMS s >",
+                        "XREAD BLOCK 0 STREAMS s $",
+                        "XREAD BLOCK 0 STREAMS none s $ $")
+                .map(read -> blocked(database, read))
+                .toList();
+
+        producer.expect("XADD s 2 f new > 2-0");
+        redis.pass(Duration.ofMillis(200));
+
+        assertThat(waiters).map(SessionClient::hasReply).containsExactly(false, true, false, true, true, true);
+        assertThat(waiters.stream().filter(SessionClient::hasReply).map(SessionClient::read))
+                .containsOnly("[s, [[2-0, [f, new]]]]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aDeletionEndsTheWaitOfAConsumerButNotOfAReader(int database) {
+        SessionClient producer = redis.client(0, database);
+        producer.expect("XGROUP CREATE s g $ MKSTREAM > OK");
+        SessionClient reader = blocked(database, "XREAD BLOCK 3000 STREAMS s $");
+        SessionClient consumer = blocked(database, "XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+
+        producer.expect("DEL s > 1");
+
+        assertThat(consumer.read()).startsWith("-NOGROUP No such key 's' or consumer group 'g'");
+        assertThat(reader.hasReply()).isFalse();
+        assertThat(reader.read()).isEqualTo("null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReadInATransactionSeesItsEntriesAndDoesNotWait(int database) {
+        String read = "XREADGROUP GROUP streams c BLOCK 0 STREAMS s >";
+
+        assertThat(redis.client(0, database)
+                        .exec("XADD s 1 f v", "XGROUP CREATE s streams 0", read, read, "XTRIM s MAXLEN 0"))
+                .isEqualTo("[1-0, OK, [s, [[1-0, [f, v]]]], null, 1]");
+    }
+
+    @Test
+    void anApproximateTrimRemovesWholeHundreds() {
+        filled(0, 350).expect("""
+                XTRIM s MAXLEN ~ 251 > 0
+                XTRIM s MAXLEN ~ 0 LIMIT 199 > 100
+                XTRIM s MAXLEN 240 > 10
+                XTRIM s MINID ~ 299 > 90
+                XTRIM s MAXLEN ~ 0 > 150
+                XADD s 350-* f v > 350-1""");
+    }
+
+    @Test
+    void removalsOfMoreThanOneStepAreCompleted() {
+        SessionClient client = filled(1, 8_010);
+        for (String removal : List.of("XGROUP DESTROY s g > 1", "XGROUP DELCONSUMER s g c > 8010")) {
+            client.expect("XGROUP CREATE s g 0 > OK\nXPENDING s g - + 1 > []");
+            assertThat(client.call("XREADGROUP GROUP g c STREAMS s >")).endsWith("[8000-0, [f, v]]]]");
+            assertThat(client.call("XREADGROUP GROUP g c STREAMS s >")).endsWith("[8010-0, [f, v]]]]");
+            client.expect(removal);
+        }
+
+        client.expect("XPENDING s g - + 1 > []\nXTRIM s MAXLEN 1 > 8009\nXRANGE s - + > [[8010-0, [f, v]]]");
+    }
+
+    private SessionClient filled(int database, int entries) {
+        SessionClient client = redis.client(0, database);
+        client.exec(IntStream.rangeClosed(1, entries)
+                .mapToObj(id -> "XADD s " + id + " f v")
+                .toArray(String[]::new));
+        return client;
+    }
+
+    private SessionClient blocked(int database, String read) {
+        SessionClient client = redis.client(1, database);
+        client.block(read);
+        return client;
+    }
+}
