@@ -4,9 +4,11 @@ import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.testkit.RandomCommands;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.types.HyperLogLog;
 import io.dotkv.launcher.RespClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -214,7 +216,12 @@ final class ReplyComparison {
             }
             case Reply.Bulk(Bytes bytes) -> {
                 String text = new String(bytes.array(), StandardCharsets.ISO_8859_1);
-                boolean isScore = verb.startsWith("z") && text.matches("-0|-?[\\d.]{16,}(e.*)?");
+                // Only Valkey caches the count in a HyperLogLog.
+                HyperLogLog registers = HyperLogLog.decode(bytes);
+                if (registers != null) {
+                    yield HexFormat.of().formatHex(registers.encode().array());
+                }
+                boolean isScore = verb.matches("z.*|geo.*") && text.matches("-0|-?[\\d.]{16,}(e.*)?");
                 yield '"' + (isScore ? Doubles.format(Double.parseDouble(text) + 0.0) : text) + '"';
             }
             case Reply.Real(double value) -> "," + (value + 0.0);

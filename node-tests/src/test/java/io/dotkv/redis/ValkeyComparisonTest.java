@@ -100,6 +100,10 @@ class ValkeyComparisonTest {
             return Reply.array(
                     Lists.partition(items, 2).stream().map(Reply::array).toList());
         }
+        if (reply instanceof Reply.Items(Reply.Shape shape, List<Reply> items)) {
+            return new Reply.Items(
+                    shape, items.stream().map(ValkeyComparisonTest::inResp3).toList());
+        }
         return reply instanceof Reply.Nil ? Reply.NIL : reply;
     }
 }

@@ -23,6 +23,10 @@ enum Behavior {
     ADDS_TO_SCORE(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
     /** Changes a stream for its readers. Another replica would choose another id, or overwrite a shared record. */
     APPENDS(Effect.WRITE, Retry.SAME_REPLICA, Waiters.WOKEN, OldValue.READ),
+    /** Adds to a float, of which replicas cannot give back a second attempt. */
+    ADDS_DECIMAL(Effect.READ_WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
+    /** Writes a union of the old value. Taking back a second attempt would take the additions of others with it. */
+    UNITES(Effect.WRITE, Retry.SAME_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Takes or releases a latch, and does nothing else. */
     LATCHES(Effect.READ, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.IGNORED);
 

@@ -1,5 +1,6 @@
 package io.dotkv.commands;
 
+import static io.dotkv.commands.Behavior.ADDS_DECIMAL;
 import static io.dotkv.commands.Behavior.EXCHANGES;
 import static io.dotkv.commands.EventClass.HASH;
 import static io.dotkv.commands.EventClass.STRING;
@@ -8,10 +9,11 @@ import static io.dotkv.commands.Verb.writer;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.Decimals;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** The verbs that add to the number in a string or in a field. Integers are increments, floats are plain writes. */
+/** The verbs that add to the number in a string or in a field. Concurrent increments add up. */
 final class CounterVerbs {
 
     static final List<Verb> ALL = List.of(
@@ -24,9 +26,9 @@ final class CounterVerbs {
                     STRING.event("incrby"),
                     (words, slot) -> add(slot, Argument.integer(words.getFirst()))),
             writer("decrby", 3, EXCHANGES, STRING.event("incrby"), CounterVerbs::subtract),
-            writer("incrbyfloat", 3, EXCHANGES, STRING.event("incrbyfloat"), CounterVerbs::addFloat),
+            writer("incrbyfloat", 3, ADDS_DECIMAL, STRING.event("incrbyfloat"), CounterVerbs::addFloat),
             writer("hincrby", 4, EXCHANGES, HASH.event("hincrby"), CounterVerbs::addToField),
-            writer("hincrbyfloat", 4, EXCHANGES, HASH.event("hincrbyfloat"), CounterVerbs::addFloatToField));
+            writer("hincrbyfloat", 4, ADDS_DECIMAL, HASH.event("hincrbyfloat"), CounterVerbs::addFloatToField));
 
     private CounterVerbs() {}
 
@@ -55,7 +57,13 @@ final class CounterVerbs {
         Bytes old = slot.string();
         LongDouble number = old == null ? LongDouble.ZERO : LongDouble.parse(old, Doubles.NOT_A_FLOAT);
         Bytes result = number.plus(LongDouble.parse(words.getFirst(), Doubles.NOT_A_FLOAT));
-        slot.putString(result);
+        BigDecimal added = Decimals.difference(old, result);
+        slot.checkLength(result.length());
+        if (added == null) {
+            slot.putString(result);
+        } else {
+            slot.edit().addDecimalToString(added, result);
+        }
         return Reply.of(result);
     }
 
@@ -78,7 +86,13 @@ final class CounterVerbs {
         LongDouble number =
                 old == null ? LongDouble.ZERO : LongDouble.parse(old.value(), "ERR hash value is not a float");
         Bytes result = number.plus(amount);
-        hash.put(Element.field(words.getFirst(), result));
+        Element field = Element.field(words.getFirst(), result).expiring(old == null ? 0 : old.expiresMillis());
+        BigDecimal added = Decimals.difference(old == null ? null : old.value(), result);
+        if (added == null) {
+            hash.put(field);
+        } else {
+            hash.addDecimal(field, added);
+        }
         return Reply.of(result);
     }
 }

@@ -108,7 +108,7 @@ final class ScoreVerbs {
         return add(EnumSet.of(AddOption.INCR), words, slot);
     }
 
-    private static Reply add(List<Bytes> words, Slot slot) {
+    static Reply add(List<Bytes> words, Slot slot) {
         return add(EnumSet.noneOf(AddOption.class), words, slot);
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.commands;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     writers, as a strict key
  */
 public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes, long writer) {
+
+    /** Ends the error for a value that is too large. */
+    public static final String VALUE_OPTION = "; --max-value-bytes allows up to 16 MiB";
 
     private static final int NODE_BITS = 16;
     private static final int BOOT_BITS = 24;
@@ -63,9 +67,23 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     }
 
     void checkLength(long valueBytes) {
+        checkLength(valueBytes, maxValueBytes);
+    }
+
+    private static void checkLength(long valueBytes, int maxValueBytes) {
         if (valueBytes > maxValueBytes) {
-            throw new CommandException("ERR string exceeds maximum allowed size (" + maxValueBytes + " bytes)");
+            throw new CommandException(
+                    "ERR string exceeds maximum allowed size (" + maxValueBytes + " bytes)" + VALUE_OPTION);
         }
+    }
+
+    /** @throws CommandException if no command may write the element */
+    public static void checkSizes(Kind kind, Element element, int maxValueBytes) {
+        if (element.name().length() > kind.maxNameBytes()) {
+            throw new CommandException(
+                    "ERR member or field exceeds maximum allowed size (" + kind.maxNameBytes() + " bytes)");
+        }
+        checkLength(element.value().length(), maxValueBytes);
     }
 
     /** Lets the key expire. A time that has come deletes it. */

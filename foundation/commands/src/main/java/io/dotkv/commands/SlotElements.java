@@ -116,12 +116,12 @@ final class SlotElements {
         slot.edit().add(kind, checked(result), amount);
     }
 
+    void addDecimal(Element result, BigDecimal amount) {
+        slot.edit().addDecimal(kind, checked(result), amount);
+    }
+
     private Element checked(Element element) {
-        int mostBytes = kind.maxNameBytes();
-        if (element.name().length() > mostBytes) {
-            throw new CommandException("ERR member or field exceeds maximum allowed size (" + mostBytes + " bytes)");
-        }
-        slot.checkLength(element.value().length());
+        Slot.checkSizes(kind, element, slot.maxValueBytes());
         changes.take(element.sizeBytes());
         return element;
     }

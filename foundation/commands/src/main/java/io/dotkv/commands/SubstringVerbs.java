@@ -34,7 +34,7 @@ final class SubstringVerbs {
 
     private SubstringVerbs() {}
 
-    private static byte[] bytesOf(Slot slot) {
+    static byte[] bytesOf(Slot slot) {
         return Objects.requireNonNullElse(slot.string(), Bytes.EMPTY).array();
     }
 
@@ -71,17 +71,17 @@ final class SubstringVerbs {
         return Reply.of(changed.length);
     }
 
-    private static long bitOffset(Bytes word) {
+    static long bitOffset(Bytes word) {
         long offset = Argument.integer(word, 0, BAD_OFFSET);
         CommandException.unless(offset < 1L << Integer.SIZE, BAD_OFFSET);
         return offset;
     }
 
-    private static int maskOf(long offset) {
+    static int maskOf(long offset) {
         return 0x80 >>> (offset % Byte.SIZE);
     }
 
-    private static int byteAt(byte[] bytes, long offset) {
+    static int byteAt(byte[] bytes, long offset) {
         return offset / Byte.SIZE < bytes.length ? bytes[(int) (offset / Byte.SIZE)] : 0;
     }
 
@@ -108,11 +108,7 @@ final class SubstringVerbs {
             throw CommandException.syntax();
         }
         long start = words.isEmpty() ? 0 : Argument.integer(words.get(0));
-        int unitBits = switch (words.size() == 3 ? Argument.option(words.get(2)) : "byte") {
-            case "byte" -> Byte.SIZE;
-            case "bit" -> 1;
-            default -> throw CommandException.syntax();
-        };
+        int unitBits = words.size() == 3 ? unitBits(words.get(2)) : Byte.SIZE;
         long stop = words.size() < 2 ? Long.MAX_VALUE : Argument.integer(words.get(1));
         byte[] bytes = bytesOf(slot);
         IndexRange range = within(start, stop, (long) bytes.length * Byte.SIZE / unitBits);
@@ -124,5 +120,13 @@ final class SubstringVerbs {
             count += Integer.bitCount(byteAt(bytes, at) & mask);
         }
         return Reply.of(count);
+    }
+
+    static int unitBits(Bytes word) {
+        return switch (Argument.option(word)) {
+            case "byte" -> Byte.SIZE;
+            case "bit" -> 1;
+            default -> throw CommandException.syntax();
+        };
     }
 }

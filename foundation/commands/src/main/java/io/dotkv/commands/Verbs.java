@@ -83,6 +83,7 @@ public final class Verbs {
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
         // A new family goes here, with NEW.addAll.
+        Stream.of(BitVerbs.ALL, HyperLogLogVerbs.ALL, GeoVerbs.ALL).forEach(NEW::addAll);
         Stream.of(StreamVerbs.ALL, StreamGroupVerbs.ALL, StreamPendingVerbs.ALL, StreamInfoVerbs.ALL)
                 .forEach(NEW::addAll);
         NEW.forEach(verb -> BY_NAME.put(verb.name(), verb));
@@ -92,6 +93,11 @@ public final class Verbs {
     public static final Verb DEL = named("del");
     public static final Verb DESCRIBE = named(".describe");
     public static final Verb EXISTS = named("exists");
+    public static final Verb GEORADIUS_RO = named("georadius_ro");
+    public static final Verb GEORADIUS_TO_STORE = named(".georadius");
+    public static final Verb GEORADIUSBYMEMBER_RO = named("georadiusbymember_ro");
+    public static final Verb GEORADIUSBYMEMBER_TO_STORE = named(".georadiusbymember");
+    public static final Verb GEOSEARCH_TO_STORE = named(".geosearch");
     public static final Verb GET = named("get");
     public static final Verb HDEL = named("hdel");
     public static final Verb HGET = named("hget");
@@ -107,6 +113,8 @@ public final class Verbs {
     public static final Verb PAGE = named(".page");
     public static final Verb PERSIST = named("persist");
     public static final Verb PEXPIREAT = named("pexpireat");
+    public static final Verb PFGET = named(".pfget");
+    public static final Verb PFMERGE = named(".pfmerge");
     public static final Verb POP = named(".pop");
     public static final Verb RPOP = named("rpop");
     public static final Verb RPUSH = named("rpush");

@@ -196,7 +196,8 @@ class VerbsTest {
                         key.text("append", "x"),
                         key.text("setrange", Long.MAX_VALUE, "x"),
                         key.text("setbit", 1L << 31, 1)))
-                .containsOnly("-ERR string exceeds maximum allowed size (1048576 bytes)");
+                .containsOnly(
+                        "-ERR string exceeds maximum allowed size (1048576 bytes); --max-value-bytes allows up to 16 MiB");
         key.run("del");
         assertThat(key.text("zadd", 1, "a", 2, most)).startsWith("-ERR member or field exceeds");
         assertThat(key.text("rpush", Collections.nCopies(17, most).toArray())).endsWith("do it in parts");

@@ -6,15 +6,18 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Says which leaves make up the plain value of a key. These are the leaves that puts have written, and the key's
- * counter if a command such as {@code INCR} has added to it. A counter that only updates have changed is a data type
- * beside the plain value.
+ * Says which leaves make up the plain value of a key. These are the leaves that puts have written, its decimal
+ * increments, and the key's counter if a command such as {@code INCR} has added to it. A counter that only updates have
+ * changed is a data type beside the plain value.
  *
  * <p>The reasons: {@code docs/internals/decisions/0115-one-value-for-all-protocols.md}.
  */
 public final class PlainLeaves {
     /** The path of the shares of a key's own counter. */
     public static final Bytes COUNTER = Bytes.wrap(new byte[] {3});
+
+    /** The path of the shares of a key's decimal increments, which always belong to its plain value. */
+    public static final Bytes DECIMAL = Bytes.wrap(new byte[] {16});
 
     private PlainLeaves() {}
 
@@ -27,13 +30,16 @@ public final class PlainLeaves {
             }
         }
         // An increment that has expired must not draw a later counter into the value.
-        return leaf ->
-                leaf.path().isEmpty() || (leaf.path().equals(COUNTER) && expiries.contains(leaf.expiresMillis()));
+        return leaf -> leaf.path().isEmpty()
+                || leaf.path().equals(DECIMAL)
+                || (leaf.path().equals(COUNTER) && expiries.contains(leaf.expiresMillis()));
     }
 
-    /** Whether a leaf is a share of the counter that is marked as an increment of the plain value. */
+    /**
+     * Whether a leaf is a decimal share, or a share of the counter that is marked as an increment of the plain value.
+     */
     public static boolean isIncrement(Leaf leaf) {
-        return leaf.path().equals(COUNTER) && isMarked(leaf.payload());
+        return leaf.path().equals(DECIMAL) || (leaf.path().equals(COUNTER) && isMarked(leaf.payload()));
     }
 
     /** Whether the share of any counter has the mark of an increment. */

@@ -30,7 +30,7 @@ public record PlainView(List<Leaf> values, List<DataType> types, DotSet context,
             return new PlainView(distinct(all), List.of(), exported.context(), List.of());
         }
         List<Leaf> shown = PlainValue.summed(all);
-        boolean hasPlainLeaf = all.stream().anyMatch(leaf -> leaf.path().isEmpty());
+        boolean hasPlainLeaf = PlainValue.isRegister(all);
         return new PlainView(
                 distinct(shown.stream().filter(leaf -> leaf.path().isEmpty()).toList()),
                 Content.typesIn(hasPlainLeaf ? shown : all),

@@ -15,6 +15,7 @@ import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.RowEdit;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.collection.ElementPlace.RowSize;
+import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,8 @@ final class EditPlanner {
 
     void plan() {
         Bytes string = edit.string();
-        boolean isPut = string != null && edit.amount().isEmpty();
+        BigDecimal decimal = edit.decimalAmount() != null && hasDecimalShares() ? edit.decimalAmount() : null;
+        boolean isPut = string != null && edit.amount().isEmpty() && decimal == null;
         if (edit.clears()) {
             write.clearAll();
             if (!isPut) {
@@ -86,6 +88,8 @@ final class EditPlanner {
         Kind kind = edit.kind();
         if (string != null && isPut) {
             write.inline().putString(string, edit.clears(), expiresMillis);
+        } else if (string != null && decimal != null) {
+            write.inline().addDecimalToString(decimal, string, expiresMillis);
         } else if (string != null) {
             write.inline().addToString(edit.amount().getAsLong(), string, expiresMillis);
         } else if (kind != null) {
@@ -137,11 +141,14 @@ final class EditPlanner {
     /** Writes one element, and returns where. */
     private ElementPlace planWrite(Kind kind, Edit.Change change, boolean spills, boolean isInline) {
         Element element = Objects.requireNonNull(change.after());
-        ElementPlace place = ElementPlace.of(spills, isInline, !(change instanceof Edit.Add));
+        boolean adds = change instanceof Edit.Add || (change instanceof Edit.AddDecimal && hasDecimalShares());
+        ElementPlace place = ElementPlace.of(spills, isInline, !adds);
         RowEdit row = place == ElementPlace.INLINE ? write.inline() : write.element(kind, element.name());
         long millis = place == ElementPlace.INLINE ? expiresMillis : ownExpiry(kind, change);
         if (change instanceof Edit.Add add) {
             row.add(kind, add, millis);
+        } else if (change instanceof Edit.AddDecimal add && adds) {
+            row.addDecimal(add, millis);
         } else if (change instanceof Edit.Expire && place == ElementPlace.ROW) {
             row.renew(millis);
         } else {
@@ -207,6 +214,11 @@ final class EditPlanner {
             require(Feature.RENEWALS);
             write.inline().renew(expiresMillis);
         }
+    }
+
+    /** Older nodes cannot read such shares, so the result of the increment is put while the cluster has any. */
+    private boolean hasDecimalShares() {
+        return peers.support(Feature.REDIS_FAMILIES);
     }
 
     private void require(Feature feature) {

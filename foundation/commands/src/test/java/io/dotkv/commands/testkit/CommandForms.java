@@ -10,7 +10,8 @@ import java.util.List;
 public final class CommandForms {
 
     /** The verbs of {@link io.dotkv.commands.Verbs}. */
-    public static final List<String> ONE_KEY = """
+    public static final List<String> ONE_KEY =
+            """
             set @string $text nx|xx|ifeq,$text? get? keepttl|ex,$seconds|px,$millis|exat,$at|pxat,$atMillis?
             set @string $text get|nx|xx|keepttl|persist|ifeq,$text|ex,$seconds|pxat,$atMillis+
             set|setnx|getset|append|delifeq @string $text
@@ -83,10 +84,11 @@ public final class CommandForms {
             linsert @list before|after $item $item
             lrem @list $index $item
             lpos @list $item rank,$index? count,$count? maxlen,$count?
-            """.lines().toList();
+            """.concat(ValueForms.ONE_KEY).lines().toList();
 
     /** The commands that the Redis port makes of several verbs. */
-    public static final List<String> SEVERAL_KEYS = """
+    public static final List<String> SEVERAL_KEYS =
+            """
             mget @string @any @string?
             =mset|msetnx @string $text @string,$text?
             del|unlink|exists|exists|touch @any @any
@@ -107,7 +109,7 @@ public final class CommandForms {
             zdiffstore @zset 2 @zset @zset|@set
             zintercard 2 @zset @zset limit,$count?
             zrangestore @zset @zset $index,$index|$bound,$bound,byscore rev?
-            """.lines().toList();
+            """.concat(ValueForms.SEVERAL_KEYS).lines().toList();
 
     private CommandForms() {}
 }

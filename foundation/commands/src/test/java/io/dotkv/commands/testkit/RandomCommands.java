@@ -50,7 +50,7 @@ public final class RandomCommands {
     public List<String> keys() {
         return Stream.concat(
                         KINDS.stream().flatMap(kind -> Stream.of(kind + 0, kind + 1)),
-                        Stream.of("stream0", "stream1", "lex"))
+                        Stream.of("stream0", "stream1", "hll0", "hll1", "geo0", "geo1", "lex"))
                 .map(name -> prefix + name)
                 .toList();
     }
@@ -94,6 +94,8 @@ public final class RandomCommands {
         return switch (form) {
             // Ranges of names are defined only where all scores are equal, so this key takes no other commands.
             case "@lex" -> prefix + "lex";
+            // Valkey caches a count in the bytes of a HyperLogLog, and not every score is a place.
+            case "@hll", "@geo" -> prefix + form.substring(1) + random.nextInt(2);
             case "@any" -> prefix + oneOf(KINDS) + random.nextInt(2);
             case "$name" -> name();
             case "$item" -> "i" + random.nextInt(random.nextInt(2) == 0 ? 4 : 40);
@@ -119,7 +121,7 @@ public final class RandomCommands {
             case "$millis" -> word("$seconds") + "000";
             case "$at" -> oneOf("4102444800", "4102444801", "4202444800", "1000");
             case "$atMillis" -> word("$at") + oneOf("000", "499", "500");
-            default -> form.startsWith("@") ? key(form.substring(1)) : form;
+            default -> form.startsWith("@") ? key(form.substring(1)) : ValueForms.word(form, random);
         };
     }
 

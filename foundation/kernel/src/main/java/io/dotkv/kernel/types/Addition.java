@@ -25,10 +25,10 @@ public record Addition(Bytes path, int step, long amount) {
         return additions;
     }
 
-    /** Whether the leaves at a path are the shares of a counter. */
+    /** Whether the leaves at a path are the shares of a counter, or of decimal increments. */
     public static boolean isCounter(Bytes path) {
         if (path.isEmpty() || path.array()[path.length() - 1] != DataType.COUNTER.code()) {
-            return false;
+            return ElementLeaves.isDecimal(path);
         }
         try {
             return LeafPath.of(path).place().type() == DataType.COUNTER;

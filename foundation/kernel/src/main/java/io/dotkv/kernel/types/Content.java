@@ -2,6 +2,7 @@ package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -67,7 +68,7 @@ public record Content(
      */
     public static Content of(List<Leaf> leaves) throws MalformedException {
         Gathered root = new Gathered();
-        boolean hasPlainValue = leaves.stream().anyMatch(leaf -> leaf.path().isEmpty());
+        boolean hasPlainValue = PlainValue.isRegister(leaves);
         for (Leaf leaf : PlainValue.withFieldsSummed(hasPlainValue ? PlainValue.summed(leaves) : leaves)) {
             Kind head = LargeCollections.headOf(leaf);
             if (head != null) {
@@ -120,6 +121,9 @@ public record Content(
         Set<DataType> types = EnumSet.noneOf(DataType.class);
         types.addAll(largeIn(leaves));
         for (Leaf leaf : leaves) {
+            if (leaf.path().equals(PlainLeaves.DECIMAL)) {
+                types.add(DataType.COUNTER);
+            }
             for (DataType type : DataType.values()) {
                 if (!leaf.path().isEmpty() && leaf.path().array()[0] == type.code()) {
                     types.add(type);

@@ -73,11 +73,15 @@ final class Counter {
 
     /** The sum, at most the largest and at least the smallest number of 64 bits. */
     static long value(long base, List<Leaf> leaves) throws MalformedException {
-        BigInteger sum = BigInteger.valueOf(base);
+        return exactSum(leaves).add(BigInteger.valueOf(base)).min(MAX).max(MIN).longValueExact();
+    }
+
+    static BigInteger exactSum(List<Leaf> leaves) throws MalformedException {
+        BigInteger sum = BigInteger.ZERO;
         for (Leaf leaf : leaves) {
             sum = sum.add(BigInteger.valueOf(decode(leaf.payload())));
         }
-        return sum.min(MAX).max(MIN).longValueExact();
+        return sum;
     }
 
     /** Zigzag varint: small amounts of either sign take few bytes. */

@@ -2,6 +2,7 @@ package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Converts between the leaves of a key and its strings and elements.
  *
  * <pre>
- * string       the newest plain value, plus the key's counter
+ * string       the newest plain value, plus the key's counter and its decimal shares (16). Concurrent HyperLogLogs unite
  * set          the key's add-wins set
- * hash         the key's map. A field is its newest register, plus its counter
+ * hash         the key's map. A field is its newest register, plus its counter and its decimal shares
  * sorted set   9, name, 2: a score     9, name, 3: an actor's share of the increments, as an exact decimal
  * list         10, id, 2: the length of the position, the position, the value
  * stream       15, name, 2: the length of the rank, the rank, the value
@@ -38,6 +40,7 @@ public final class ElementLeaves {
 
     private static final byte VALUE = (byte) DataType.LAST_WRITE.code();
     private static final byte SHARE = (byte) DataType.COUNTER.code();
+    private static final byte DECIMAL = PlainLeaves.DECIMAL.array()[0];
     private static final int MAX_SHARE_BYTES = 1_024;
     private static final int MAX_SHARE_SCALE = 1_100;
 
@@ -60,7 +63,7 @@ public final class ElementLeaves {
     /** The kind that a leaf is a part of; null for heads, flags, remove-wins sets and last-write registers of keys. */
     public static @Nullable Kind kindOf(Leaf leaf) {
         byte[] path = leaf.path().array();
-        return path.length == 0 || path[0] == SHARE ? Kind.STRING : kindOf(path[0]);
+        return path.length == 0 || path[0] == SHARE || path[0] == DECIMAL ? Kind.STRING : kindOf(path[0]);
     }
 
     /** The kind that the leaves of a type are a part of, if any. */
@@ -96,10 +99,31 @@ public final class ElementLeaves {
         return pathOf(kind, name).concat(Bytes.wrap(new byte[] {SHARE}));
     }
 
+    static Bytes decimalPath(Bytes field) {
+        return pathOf(Kind.HASH, field).concat(PlainLeaves.DECIMAL);
+    }
+
+    /** Whether the leaves at a path are shares of the decimal increments of a key or a field. */
+    static boolean isDecimal(Bytes path) {
+        return !path.isEmpty()
+                && path.array()[path.length() - 1] == DECIMAL
+                && (path.length() == 1 || path.equals(decimalPath(nameIn(path))));
+    }
+
+    /** Whether a decimal share at this path, beside these leaves, would bring hidden increments into the value. */
+    static boolean hidesIncrements(List<Leaf> leaves, Bytes decimalPath) {
+        Parts parts = Parts.of(leaves, decimalPath.length() - 1);
+        return !parts.shares.isEmpty() && !parts.string().equals(parts.decimalSum());
+    }
+
     /** The name of the element that a leaf of a collection belongs to. */
     public static Bytes nameOf(Leaf leaf) {
+        return nameIn(leaf.path());
+    }
+
+    private static Bytes nameIn(Bytes path) {
         try {
-            ByteReader reader = new ByteReader(leaf.path().array());
+            ByteReader reader = new ByteReader(path.array());
             reader.readByte();
             return reader.readBytes();
         } catch (MalformedException e) {
@@ -141,6 +165,11 @@ public final class ElementLeaves {
 
     /** The string of a key with these leaves. */
     public static Bytes string(List<Leaf> leaves) {
+        return leaves.size() == 1 ? sum(leaves) : HyperLogLog.merged(sum(leaves), leaves);
+    }
+
+    /** The newest plain value among these leaves, with the increments. */
+    static Bytes sum(List<Leaf> leaves) {
         return leaves.size() == 1 && leaves.getFirst().path().isEmpty()
                 ? leaves.getFirst().payload()
                 : Parts.of(
@@ -175,7 +204,7 @@ public final class ElementLeaves {
         }
     }
 
-    /** A share of a score: the scale, and the digits in two's complement. */
+    /** A share of a score or of a decimal: the scale, and the digits in two's complement. */
     static Bytes encodeShare(BigDecimal share) {
         BigDecimal shortest = share.stripTrailingZeros();
         byte[] digits = shortest.unscaledValue().toByteArray();
@@ -194,7 +223,7 @@ public final class ElementLeaves {
     }
 
     /** The newest value of a string or an element, and the shares of its increments. */
-    private record Parts(@Nullable Leaf newest, List<Leaf> shares) {
+    private record Parts(@Nullable Leaf newest, List<Leaf> shares, List<Leaf> decimals) {
 
         @Nullable
         Bytes value() {
@@ -205,23 +234,28 @@ public final class ElementLeaves {
         static Parts of(List<Leaf> leaves, int at) {
             Leaf newest = null;
             List<Leaf> shares = new ArrayList<>(0);
+            List<Leaf> decimals = new ArrayList<>(0);
             for (Leaf leaf : leaves) {
                 byte[] path = leaf.path().array();
                 int type = path.length == at + 1 ? path[at] : path.length == 0 ? VALUE : 0;
                 if (type == SHARE) {
                     shares.add(leaf);
+                } else if (type == DECIMAL) {
+                    decimals.add(leaf);
                 } else if ((type == VALUE || type == DataType.REGISTER.code())
                         && (newest == null || Leaf.NEWEST_FIRST.compare(leaf, newest) < 0)) {
                     newest = leaf;
                 }
             }
-            return new Parts(newest, shares);
+            return new Parts(newest, shares, decimals);
         }
 
         /** A value that is no integer hides the increments that were concurrent with it. */
         Bytes string() {
             Bytes value = value();
-            if (shares.isEmpty()) {
+            if (!decimals.isEmpty()) {
+                return decimalSum();
+            } else if (shares.isEmpty()) {
                 return value == null ? Bytes.EMPTY : value;
             }
             try {
@@ -229,6 +263,22 @@ public final class ElementLeaves {
                 return Bytes.utf8(Long.toString(Counter.value(base, shares)));
             } catch (NumberFormatException | MalformedException e) {
                 return value == null ? Bytes.EMPTY : value;
+            }
+        }
+
+        /** The value with the shares of both sorts, if it is a number. */
+        Bytes decimalSum() {
+            BigDecimal sum = Decimals.parse(value());
+            if (sum == null) {
+                return Objects.requireNonNull(value());
+            }
+            for (Leaf share : decimals) {
+                sum = sum.add(decodeShare(share.payload()));
+            }
+            try {
+                return Decimals.format(sum.add(new BigDecimal(Counter.exactSum(shares))));
+            } catch (MalformedException e) {
+                return Decimals.format(sum);
             }
         }
 

@@ -16,6 +16,12 @@ public final class PlainValue {
 
     private PlainValue() {}
 
+    /** Whether these leaves of a key hold a value that is no mere counter. */
+    public static boolean isRegister(List<Leaf> leaves) {
+        return leaves.stream()
+                .anyMatch(leaf -> leaf.path().isEmpty() || leaf.path().equals(PlainLeaves.DECIMAL));
+    }
+
     /** The live leaves of a key, with its increments added to its newest plain value, or to 0 if it has none. */
     public static List<Leaf> summed(List<Leaf> leaves) {
         if (leaves.stream().noneMatch(PlainLeaves::isIncrement)) {
@@ -31,7 +37,7 @@ public final class PlainValue {
                 : parts.stream().mapToLong(Leaf::expiresMillis).max().orElseThrow();
         Leaf newest = parts.getFirst();
         List<Leaf> shown = new ArrayList<>();
-        shown.add(new Leaf(newest.dot(), Bytes.EMPTY, newest.time(), ElementLeaves.string(parts), expiresMillis));
+        shown.add(new Leaf(newest.dot(), Bytes.EMPTY, newest.time(), ElementLeaves.sum(parts), expiresMillis));
         for (Leaf leaf : leaves) {
             if (leaf.path().isEmpty() ? !leaf.equals(base) : !isPart.test(leaf)) {
                 shown.add(leaf);
@@ -40,7 +46,7 @@ public final class PlainValue {
         return shown;
     }
 
-    /** The same for the fields of its map that have both a value and increments. */
+    /** The same for the fields of its map that have decimal increments, or both a value and increments. */
     static List<Leaf> withFieldsSummed(List<Leaf> leaves) {
         if (leaves.stream().noneMatch(PlainValue::isIncrementOfField)) {
             return leaves;
@@ -48,27 +54,42 @@ public final class PlainValue {
         List<Leaf> shown = new ArrayList<>(leaves.stream()
                 .filter(leaf -> ElementLeaves.kindOf(leaf) != Kind.HASH)
                 .toList());
-        ElementLeaves.byName(Kind.HASH, leaves).forEach((name, field) -> {
-            Leaf base = field.stream().anyMatch(PlainValue::isIncrementOfField)
-                    ? ElementLeaves.newestValue(Kind.HASH, field)
-                    : null;
-            Bytes shares = ElementLeaves.sharePath(Kind.HASH, name);
-            for (Leaf leaf : field) {
-                if (leaf.equals(base)) {
-                    Bytes sum = ElementLeaves.element(Kind.HASH, field).value();
-                    shown.add(new Leaf(leaf.dot(), leaf.path(), leaf.time(), sum, leaf.expiresMillis()));
-                } else if (base == null || !leaf.path().equals(shares)) {
-                    shown.add(leaf);
-                }
+        ElementLeaves.byName(Kind.HASH, leaves).forEach((name, field) -> shown.addAll(summedField(name, field)));
+        return shown;
+    }
+
+    private static List<Leaf> summedField(Bytes name, List<Leaf> field) {
+        Leaf value = field.stream().anyMatch(PlainValue::isIncrementOfField)
+                ? ElementLeaves.newestValue(Kind.HASH, field)
+                : null;
+        Leaf base = value != null
+                ? value
+                : field.stream()
+                        .filter(leaf -> ElementLeaves.isDecimal(leaf.path()))
+                        .min(Leaf.NEWEST_FIRST)
+                        .orElse(null);
+        if (base == null) {
+            return field;
+        }
+        Bytes shares = ElementLeaves.sharePath(Kind.HASH, name);
+        List<Leaf> shown = new ArrayList<>();
+        for (Leaf leaf : field) {
+            if (leaf.equals(base)) {
+                Bytes path = value == null ? ElementLeaves.valuePath(Kind.HASH, name) : leaf.path();
+                Bytes sum = ElementLeaves.element(Kind.HASH, field).value();
+                shown.add(new Leaf(leaf.dot(), path, leaf.time(), sum, leaf.expiresMillis()));
+            } else if (!leaf.path().equals(shares) && !ElementLeaves.isDecimal(leaf.path())) {
+                shown.add(leaf);
             }
-        });
+        }
         return shown;
     }
 
     private static boolean isIncrementOfField(Leaf leaf) {
-        return PlainLeaves.isMarked(leaf.payload())
-                && ElementLeaves.kindOf(leaf) == Kind.HASH
-                && leaf.path().equals(ElementLeaves.sharePath(Kind.HASH, ElementLeaves.nameOf(leaf)));
+        return ElementLeaves.kindOf(leaf) == Kind.HASH
+                && (ElementLeaves.isDecimal(leaf.path())
+                        || (PlainLeaves.isMarked(leaf.payload())
+                                && leaf.path().equals(ElementLeaves.sharePath(Kind.HASH, ElementLeaves.nameOf(leaf)))));
     }
 
     /**

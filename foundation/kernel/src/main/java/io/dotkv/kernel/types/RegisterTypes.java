@@ -2,6 +2,7 @@ package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PlainLeaves;
 import java.util.List;
 
 /**
@@ -14,7 +15,7 @@ final class RegisterTypes {
 
     /** It also replaces the increments that readers see as a part of the value. */
     static void put(Draft draft, Place place, Bytes value) {
-        ExactContext.Part values = Place.at(place.path());
+        ExactContext.Part values = shownAt(draft, place);
         Bytes shares = new Place(place.fields(), DataType.COUNTER).path();
         boolean isShownAsSum =
                 (place.type() == DataType.REGISTER || !place.fields().isEmpty())
@@ -24,6 +25,25 @@ final class RegisterTypes {
                 value,
                 ExactContext.seen(
                         isShownAsSum ? leaf -> values.holds(leaf) || leaf.path().equals(shares) : values));
+    }
+
+    /** The leaves at a place. A register that shows decimal increments also has all shares of its sum. */
+    static ExactContext.Part shownAt(Draft draft, Place place) {
+        ExactContext.Part own = Place.at(place.path());
+        boolean isField = place.fields().size() == 1
+                && (place.type() == DataType.REGISTER || place.type() == DataType.LAST_WRITE);
+        if (!isField && !place.equals(Place.PLAIN)) {
+            return own;
+        }
+        Bytes decimals = isField ? ElementLeaves.decimalPath(place.fields().getFirst()) : PlainLeaves.DECIMAL;
+        Bytes integers = new Place(place.fields(), DataType.COUNTER).path();
+        boolean isSum = !draft.leaves(leaf -> leaf.path().equals(decimals) && !draft.isExpired(leaf))
+                .isEmpty();
+        return isSum
+                ? leaf -> own.holds(leaf)
+                        || leaf.path().equals(decimals)
+                        || leaf.path().equals(integers)
+                : own;
     }
 
     static void putBeside(Draft draft, Place place, Bytes value) {

@@ -31,6 +31,10 @@ final class Renewals {
             return new Write(
                     leaf.path(), leaf.time(), leaf.payload(), Addition.isCounter(leaf.path()) ? leaf.dot() : null);
         }
+
+        boolean isIncrement() {
+            return PlainLeaves.isMarked(payload) || ElementLeaves.isDecimal(path);
+        }
     }
 
     /**
@@ -69,7 +73,7 @@ final class Renewals {
             throw new ImpossibleChangeException("the key has more than " + Update.MAX_STEPS
                     + " values or elements; write them again with the new expiry");
         } else if (writes.keySet().stream()
-                .anyMatch(write -> write.share != null && !(isInPlace && PlainLeaves.isMarked(write.payload)))) {
+                .anyMatch(write -> write.share != null && !(isInPlace && write.isIncrement()))) {
             throw new ImpossibleChangeException("the key has a counter, whose expiry only its additions set");
         }
         return new ArrayList<>(writes.values());

@@ -90,9 +90,30 @@ public final class RowEdit {
         BigInteger whole = change.amount().toBigInteger();
         add(expiresMillis, draft -> {
             if (kind.hasScores()) {
-                addToScore(draft, path, change.amount());
+                addToShare(draft, path, change.amount());
             } else if (whole.bitLength() >= Long.SIZE || !increase(draft, path, whole.longValue())) {
                 put(draft, kind, change.result());
+            }
+        });
+    }
+
+    /** Adds to the actor's decimal share of the string. If that would not give the result, the result is put. */
+    public void addDecimalToString(BigDecimal amount, Bytes result, long expiresMillis) {
+        ExactContext.Part string = leaf -> ElementLeaves.kindOf(leaf) == Kind.STRING;
+        add(expiresMillis, draft -> {
+            if (!addToDecimal(draft, string, PlainLeaves.DECIMAL, amount)) {
+                draft.write(Bytes.EMPTY, result, ExactContext.seen(string));
+            }
+        });
+    }
+
+    /** The same for a field. */
+    public void addDecimal(Edit.AddDecimal change, long expiresMillis) {
+        Bytes name = change.result().name();
+        ExactContext.Part field = Place.at(ElementLeaves.pathOf(Kind.HASH, name));
+        add(expiresMillis, draft -> {
+            if (!addToDecimal(draft, field, ElementLeaves.decimalPath(name), change.amount())) {
+                put(draft, Kind.HASH, change.result());
             }
         });
     }
@@ -183,7 +204,16 @@ public final class RowEdit {
         }
     }
 
-    private static void addToScore(Draft draft, Bytes path, BigDecimal amount) {
+    private static boolean addToDecimal(Draft draft, ExactContext.Part value, Bytes path, BigDecimal amount) {
+        boolean addsUp =
+                !ElementLeaves.hidesIncrements(draft.leaves(leaf -> value.holds(leaf) && !draft.isExpired(leaf)), path);
+        if (addsUp) {
+            addToShare(draft, path, amount);
+        }
+        return addsUp;
+    }
+
+    private static void addToShare(Draft draft, Bytes path, BigDecimal amount) {
         ExactContext.Part own = Counter.shareOf(draft.actor(), path);
         BigDecimal sum = amount;
         for (Leaf leaf : draft.leaves(own)) {

@@ -106,7 +106,7 @@ public record Step(Place place, TypeChange change) {
                 }
             }
             case TypeChange.Restore restore -> draft.restore(restore);
-            case TypeChange.Clear clear -> draft.remove(ExactContext.seen(Place.at(place.path())));
+            case TypeChange.Clear clear -> draft.remove(ExactContext.seen(RegisterTypes.shownAt(draft, place)));
         }
     }
 

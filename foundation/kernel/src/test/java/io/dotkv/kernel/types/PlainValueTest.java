@@ -13,7 +13,11 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.MultiValueRegister;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -108,6 +112,49 @@ class PlainValueTest {
 
         assertOneValue("2");
         assertThat(row.leaves()).allMatch(leaf -> leaf.expiresMillis() == 9_000);
+    }
+
+    @Test
+    void decimalAndWholeIncrementsAreOneRegisterThatIsRenewedAndReplaced() throws Exception {
+        increment(ANN, 2, 0);
+        addDecimal(ANN, "0.25", "2.25");
+        millis--;
+        addDecimal(BEN, "0.25", "2.5");
+        edit(ANN, edit -> edit.apply(new Step(Place.PLAIN, new TypeChange.Renew(true)), 9_000));
+
+        assertOneValue("2.5");
+        assertThat(Content.of(row.leaves()).types()).containsExactly(DataType.REGISTER);
+        put("5e1");
+        addDecimal(BEN, "0.5", "50.5");
+        assertOneValue("50.5");
+        edit(ANN, edit -> edit.apply(new Step(Place.PLAIN, new TypeChange.Clear()), 0));
+        assertThat(row.leaves()).isEmpty();
+    }
+
+    @Test
+    void aDecimalIncrementDoesNotUncoverAHiddenOne() throws Exception {
+        put("1.5");
+        increment(BEN, 7, 0);
+        assertOneValue("1.5");
+
+        addDecimal(ANN, "1", "2.5");
+        assertOneValue("2.5");
+    }
+
+    @Test
+    void theDecimalIncrementsOfAFieldAreItsRegister() throws Exception {
+        Element half = Element.field(Bytes.utf8("f"), Bytes.utf8("0.5"));
+        edit(ANN, edit -> edit.addDecimal(new Edit.AddDecimal(half, new BigDecimal("0.5")), 0));
+        assertThat(Content.of(row.leaves()).fields().firstEntry().getValue().lastWrite())
+                .hasValue(half.value());
+
+        Step put = new Step(new Place(List.of(half.name()), DataType.LAST_WRITE), new TypeChange.Put(Bytes.utf8("7")));
+        edit(BEN, edit -> edit.apply(put, 0));
+        assertThat(ElementLeaves.element(Kind.HASH, row.leaves()).value()).isEqualTo(Bytes.utf8("7"));
+    }
+
+    private void addDecimal(Actor actor, String amount, String result) throws ImpossibleChangeException {
+        edit(actor, edit -> edit.addDecimalToString(new BigDecimal(amount), Bytes.utf8(result), 0));
     }
 
     private void assertOneValue(String value) {

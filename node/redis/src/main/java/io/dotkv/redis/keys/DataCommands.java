@@ -44,6 +44,10 @@ public final class DataCommands {
         AlgebraRequest.addTo(table);
         KeyspaceCommands.addTo(table);
         new CursorScan(bookmarks).addTo(table);
+        BitOperation.addTo(table);
+        HyperLogLogCommands.addTo(table);
+        GeoCommands.addTo(table);
+        DumpCommands.addTo(table);
         SortCommand.addTo(table);
         CommonSubsequence.addTo(table);
     }

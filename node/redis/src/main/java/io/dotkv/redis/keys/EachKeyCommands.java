@@ -5,6 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.ReplyItems;
+import io.dotkv.commands.Slot;
 import io.dotkv.commands.Verb;
 import io.dotkv.commands.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -74,7 +75,7 @@ final class EachKeyCommands {
         List<List<Bytes>> pairs = Lists.partition(request.after(0), 2);
         CommandException.unless(
                 pairs.stream().allMatch(pair -> pair.getLast().length() <= maxValueBytes),
-                "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+                "ERR string exceeds maximum allowed size (proto-max-bulk-len)" + Slot.VALUE_OPTION);
         return pairs.stream()
                 .map(pair -> Command.of(Verbs.SET, KeyNames.checked(pair.getFirst()), pair.getLast()))
                 .toList();

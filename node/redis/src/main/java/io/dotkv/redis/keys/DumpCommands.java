@@ -1,0 +1,125 @@
+package io.dotkv.redis.keys;
+
+import com.google.common.math.LongMath;
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.Slot;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.rdb.DumpedValue;
+import io.dotkv.redis.rdb.PayloadBudget;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** {@code DUMP} and {@code RESTORE}. A payload is checked whole before the first part of it is written. */
+final class DumpCommands {
+
+    private DumpCommands() {}
+
+    static void addTo(CommandTable table) {
+        table.add(CommandSpec.program("dump", 2, KeyPositions.FIRST, DumpCommands::dump, Flag.READONLY));
+        table.add(CommandSpec.program("restore", -4, KeyPositions.FIRST, DumpCommands::restore, Flag.WRITE));
+    }
+
+    private static CompletionStage<Described> describe(Request request, Keyspace keyspace) {
+        return Described.all(KeyPositions.FIRST.in(request), keyspace).thenApply(List::getFirst);
+    }
+
+    private static CompletionStage<Reply> dump(Session session, Request request, Keyspace keyspace) {
+        PayloadBudget budget = new PayloadBudget(session.databases().room());
+        List<Element> all = new ArrayList<>();
+        return describe(request, keyspace)
+                .thenCompose(source -> source.read(keyspace, page -> {
+                            page.forEach(element -> all.add(budget.keep(element)));
+                            return CompletableFuture.completedFuture(true);
+                        })
+                        .thenApply(_ -> all.isEmpty()
+                                ? Reply.NIL
+                                : Reply.of(new DumpedValue(Objects.requireNonNull(source.kind()), all).encode(budget))))
+                .whenComplete((_, _) -> budget.release());
+    }
+
+    private static CompletionStage<Reply> restore(Session session, Request request, Keyspace keyspace) {
+        RestoreWords asked = RestoreWords.parse(request.after(3));
+        PayloadBudget budget = new PayloadBudget(session.databases().room());
+        long token = session.caller().random().nextLong();
+        return session.caller()
+                .require(Access.Role.WRITE, KeyPositions.FIRST.in(request))
+                .thenCompose(_ -> describe(request, keyspace))
+                .thenCompose(old -> {
+                    CommandException.unless(
+                            asked.replaces() || old.kind() == null, "BUSYKEY Target key name already exists.");
+                    long expiresMillis = asked.expiry(
+                            request.words().get(2), session.databases().clock().wallMillis());
+                    DumpedValue value = DumpedValue.decode(request.words().get(3), token, budget);
+                    return new Destination(keyspace, old.key(), value.kind(), expiresMillis)
+                            .finish(writable(
+                                    value, session.databases().settings().maxValueBytes()));
+                })
+                .thenApply(_ -> Reply.OK)
+                .whenComplete((_, _) -> budget.release());
+    }
+
+    /** Fields that expire come first: a cluster that cannot take them yet then refuses before the key is replaced. */
+    private static List<Element> writable(DumpedValue value, int maxValueBytes) {
+        value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxValueBytes));
+        return value.kind() == Kind.HASH
+                ? value.elements().stream()
+                        .sorted(Comparator.comparing(field -> field.expiresMillis() == 0))
+                        .toList()
+                : value.elements();
+    }
+
+    /** The options of {@code RESTORE}. A number that is not given is -1. */
+    private record RestoreWords(boolean replaces, boolean isAbsolute, long idleSeconds, long frequency) {
+
+        static RestoreWords parse(List<Bytes> words) {
+            boolean replaces = false;
+            boolean isAbsolute = false;
+            long idleSeconds = -1;
+            long frequency = -1;
+            for (Iterator<Bytes> rest = words.iterator(); rest.hasNext(); ) {
+                switch (Argument.option(rest.next())) {
+                    case "replace" -> replaces = true;
+                    case "absttl" -> isAbsolute = true;
+                    case "idletime" ->
+                        idleSeconds = number(rest, frequency, Long.MAX_VALUE, "IDLETIME value, must be >= 0");
+                    case "freq" -> frequency = number(rest, idleSeconds, 255, "FREQ value, must be >= 0 and <= 255");
+                    default -> throw CommandException.syntax();
+                }
+            }
+            return new RestoreWords(replaces, isAbsolute, idleSeconds, frequency);
+        }
+
+        /** @param alternative the number of the option that excludes this one */
+        private static long number(Iterator<Bytes> rest, long alternative, long most, String rule) {
+            if (alternative >= 0) {
+                throw CommandException.syntax();
+            }
+            long number = Argument.integer(Argument.next(rest));
+            CommandException.unless(number >= 0 && number <= most, "ERR Invalid " + rule);
+            return number;
+        }
+
+        long expiry(Bytes word, long nowMillis) {
+            long millis = Argument.integer(word);
+            CommandException.unless(millis >= 0, "ERR Invalid TTL value, must be >= 0");
+            return millis == 0 || isAbsolute ? millis : LongMath.saturatedAdd(nowMillis, millis);
+        }
+    }
+}

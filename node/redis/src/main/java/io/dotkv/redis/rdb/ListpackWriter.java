@@ -1,0 +1,54 @@
+package io.dotkv.redis.rdb;
+
+import io.dotkv.kernel.Bytes;
+
+/** Writes what {@link PackedStrings#listpack} reads. One thread. */
+final class ListpackWriter {
+
+    private static final int FRAME_BYTES = 7;
+
+    private final RdbOutput items = new RdbOutput(256);
+    private int count;
+
+    ListpackWriter add(long number) {
+        int before = items.size();
+        if (number >>> 7 == 0) {
+            items.code((int) number);
+        } else {
+            items.code(0xf4).littleEndian(number, Long.BYTES);
+        }
+        return endItem(items.size() - before);
+    }
+
+    ListpackWriter add(Bytes string) {
+        int before = items.size();
+        if (string.length() < 0x40) {
+            items.code(0x80 | string.length());
+        } else if (string.length() < 0x1000) {
+            items.code(0xe0 | (string.length() >> Byte.SIZE)).code(string.length());
+        } else {
+            items.code(0xf0).littleEndian(string.length(), Integer.BYTES);
+        }
+        return endItem(items.raw(string).size() - before);
+    }
+
+    /** Readers derive the width of a length from these bounds. */
+    private ListpackWriter endItem(int length) {
+        int width = length < 128 ? 1 : length < 16_383 ? 2 : length < 2_097_151 ? 3 : 4;
+        for (int left = width - 1; left >= 0; left--) {
+            items.code((length >> (7 * left)) | (left == width - 1 ? 0 : 0x80));
+        }
+        count++;
+        return this;
+    }
+
+    /** Writes the listpack as a string. */
+    void writeTo(RdbOutput out) {
+        int length = items.size() + FRAME_BYTES;
+        out.length(length)
+                .littleEndian(length, Integer.BYTES)
+                .littleEndian(Math.min(count, PackedStrings.MANY), Short.BYTES)
+                .raw(items.toBytes())
+                .code(PackedStrings.END);
+    }
+}

@@ -1,0 +1,66 @@
+package io.dotkv.redis.rdb;
+
+import io.dotkv.commands.Allowance;
+import io.dotkv.commands.CommandException;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.redis.database.Errors;
+
+/**
+ * Bounds one value that a command builds in memory, and takes its memory from that of the node. One thread at a time.
+ */
+public final class PayloadBudget {
+
+    /** The largest string, and room for its frame. */
+    private static final int MAX_BYTES = Allowance.MAX_BYTES + (64 << 10);
+
+    private static final int ELEMENT_OVERHEAD_BYTES = 128;
+
+    private final ByteBudget room;
+    private long elements;
+    private long elementBytes;
+    private long bufferBytes;
+    private long takenBytes;
+
+    public PayloadBudget(ByteBudget room) {
+        this.room = room;
+    }
+
+    /** Counts an element that is kept, and returns it. */
+    public Element keep(Element element) {
+        elementBytes += element.sizeBytes();
+        checkCount(++elements);
+        check(elementBytes <= MAX_BYTES);
+        take(element.sizeBytes() + ELEMENT_OVERHEAD_BYTES);
+        return element;
+    }
+
+    /** Counts bytes that are decompressed or written. The length is unsigned. */
+    public void buffer(long bytes) {
+        check(bytes >= 0 && bytes <= MAX_BYTES - bufferBytes);
+        bufferBytes += bytes;
+        take(bytes);
+    }
+
+    static void checkCount(long items) {
+        check(items <= Allowance.MAX_ITEMS);
+    }
+
+    private static void check(boolean fits) {
+        CommandException.unless(
+                fits, "ERR DUMP and RESTORE take at most 250000 elements and 16 MiB: copy the key in parts");
+    }
+
+    private void take(long bytes) {
+        CommandException.unless(
+                room.tryTake(bytes, takenBytes),
+                Errors.NOT_APPLIED + " The node has no room for the value. (OVERLOADED)");
+        takenBytes += bytes;
+    }
+
+    /** Gives the memory back. */
+    public void release() {
+        room.release(takenBytes);
+        takenBytes = 0;
+    }
+}

@@ -1,0 +1,107 @@
+package io.dotkv.redis.rdb;
+
+import io.dotkv.commands.Doubles;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.StreamRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** Reads the elements of one value, in any of its encodings. One thread. */
+final class PayloadReader {
+
+    private static final int PLAIN_NODE = 1;
+    private static final int PACKED_NODE = 2;
+
+    private final RdbInput in;
+    private final RdbType type;
+    private final PayloadBudget budget;
+    private final List<Element> elements = new ArrayList<>();
+    private final Set<Bytes> names = new TreeSet<>();
+
+    PayloadReader(RdbInput in, RdbType type, PayloadBudget budget) {
+        this.in = in;
+        this.type = type;
+        this.budget = budget;
+    }
+
+    /** @param token for the writer of a stream's entries */
+    List<Element> read(long token) {
+        switch (type) {
+            case STRING -> add(element(in::string));
+            case LIST, SET, HASH -> in.repeat(() -> add(element(in::string)));
+            case ZSET ->
+                in.repeat(() -> add(scored(in.string(), Double.longBitsToDouble(in.littleEndian(Long.BYTES)))));
+            case ZSET_WITH_TEXT_SCORES -> in.repeat(() -> add(scored(in.string(), textScore())));
+            case HASH_WITH_EXPIRIES -> in.repeat(() -> add(element(in::string).expiring(expiry())));
+            case HASH_ZIPMAP -> addAll(PackedStrings.zipmap(in.nested()));
+            case SET_INTSET -> addAll(PackedStrings.intset(in.nested()));
+            case LIST_ZIPLIST, ZSET_ZIPLIST, HASH_ZIPLIST -> addAll(PackedStrings.ziplist(in.nested()));
+            case HASH_LISTPACK, ZSET_LISTPACK, SET_LISTPACK -> addAll(PackedStrings.listpack(in.nested()));
+            case LIST_OF_ZIPLISTS -> in.repeat(() -> addAll(PackedStrings.ziplist(in.nested())));
+            case LIST_OF_LISTPACKS -> in.repeat(this::readListNode);
+            case STREAM, STREAM_WITHOUT_COUNTS, STREAM_WITHOUT_ACTIVE_TIMES ->
+                new RdbStreamReader(in, type, token, record -> add(StreamRecords.encode(record))).read();
+        }
+        RdbInput.require(in.remaining() == 0, "bytes follow the value");
+        RdbInput.require(!elements.isEmpty(), "the collection is empty");
+        return elements;
+    }
+
+    private void readListNode() {
+        long container = in.length();
+        if (container == PLAIN_NODE) {
+            add(element(in::string));
+        } else {
+            RdbInput.require(container == PACKED_NODE, "a part of the list has an unknown encoding");
+            addAll(PackedStrings.listpack(in.nested()));
+        }
+    }
+
+    private void addAll(PackedStrings strings) {
+        while (strings.hasNext()) {
+            add(element(strings::next));
+        }
+    }
+
+    private void add(Element element) {
+        RdbInput.require(type.kind == Kind.LIST || names.add(element.name()), "an element occurs twice");
+        elements.add(budget.keep(element));
+    }
+
+    private Element element(Supplier<Bytes> strings) {
+        return switch (type.kind) {
+            case STRING, LIST -> Element.field(Bytes.EMPTY, strings.get());
+            case SET -> Element.member(strings.get());
+            case HASH -> Element.field(strings.get(), strings.get());
+            case SORTED_SET ->
+                scored(strings.get(), Doubles.asDouble(strings.get()).orElse(Double.NaN));
+            case STREAM -> throw new IllegalStateException("a stream has a reader of its own");
+        };
+    }
+
+    private static Element scored(Bytes name, double score) {
+        RdbInput.require(!Double.isNaN(score), "a score is not a number");
+        return Element.scored(name, score);
+    }
+
+    private double textScore() {
+        int length = in.next();
+        return switch (length) {
+            case 253 -> Double.NaN;
+            case 254 -> Double.POSITIVE_INFINITY;
+            case 255 -> Double.NEGATIVE_INFINITY;
+            default -> Doubles.asDouble(in.raw(length)).orElse(Double.NaN);
+        };
+    }
+
+    private long expiry() {
+        long millis = in.littleEndian(Long.BYTES);
+        RdbInput.require(millis >= DumpedValue.NO_EXPIRY, "the expiry of a field is negative");
+        return millis == DumpedValue.NO_EXPIRY ? 0 : Math.max(1, millis);
+    }
+}

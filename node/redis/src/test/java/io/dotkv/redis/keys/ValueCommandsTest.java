@@ -1,0 +1,60 @@
+package io.dotkv.redis.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands on several bitmaps, HyperLogLogs and sets of places, and floats beside other commands. */
+class ValueCommandsTest {
+
+    private static final String DIALOGUE = """
+            MSET $a abc $b A > OK
+            BITOP OR $a $b $a $none > 3
+            GET $a > abc
+            BITOP AND $c $a $b > 3
+            BITCOUNT $c > 2
+            BITOP NOT $c $none > 0
+            EXISTS $c > 0
+            PFADD $h x y > 1
+            PFADD $i y z > 1
+            PFCOUNT $h $i $none > 3
+            PFMERGE $h $i $a > -WRONGTYPE Key is not a valid HyperLogLog string value.
+            PFMERGE $i $h > OK
+            PFCOUNT $i > 3
+            GEOADD $g 13.4 52.5 berlin 2.35 48.86 paris 13.06 52.4 potsdam > 3
+            GEORADIUS $g 13 52 100 km ASC > [potsdam, berlin]
+            GEORADIUSBYMEMBER $g berlin 1000 km STOREDIST $d > 3
+            ZRANGE $d 20 30 BYSCORE > [potsdam]
+            GEOSEARCHSTORE $d $g BYPOLYGON 3 0 40 0 60 10 50 > 1
+            GEORADIUS $g 0 0 1 m STORE $d > 0
+            EXISTS $d > 0
+            INCRBYFLOAT $f 0.5 > 0.5
+            KEYS $f > [$f]
+            EXPIRE $f 100 > 1
+            INCRBYFLOAT $f 1.5 > 2
+            INCR $f > 3
+            PERSIST $f > 1
+            APPEND $f 0 > 2
+            GET $f > 30
+            DUMP $none > null
+            RESTORE $a 0 junk > -BUSYKEY Target key name already exists.
+            RESTORE $a 0 junk REPLACE > -ERR DUMP payload version or checksum are wrong
+            GET $a > abc
+            """.replace("$", "{values}");
+
+    @AutoClose
+    private final SimulatedRedis redis = new SimulatedRedis();
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void eachCommandGetsItsReply(int database) {
+        SessionClient client = redis.client(1, database);
+        client.expect(DIALOGUE);
+        assertThat(client.exec("GEORADIUS {values}g 13 52 100 km STORE {values}d", "PFCOUNT {values}h"))
+                .isEqualTo("[2, 2]");
+    }
+}

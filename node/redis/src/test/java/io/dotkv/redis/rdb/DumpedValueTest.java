@@ -1,0 +1,131 @@
+package io.dotkv.redis.rdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.StreamId;
+import io.dotkv.kernel.collections.StreamRecord;
+import io.dotkv.kernel.collections.StreamRecords;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The encodings that Valkey no longer writes, and damaged payloads. {@code DumpComparisonTest} has the others. */
+class DumpedValueTest {
+
+    /** The strings {@code a}, 5, {@code b} and -300. */
+    private static final String ZIPLIST =
+            "17" + "17000000120000000400" + "000161" + "03f6" + "020162" + "03c0d4fe" + "ff";
+
+    /** The entry 5-1 with {@code f v}, which is pending for the consumer {@code c} of the group {@code g}. */
+    private static final String OLDEST_STREAM = ("0f0110ID" + "1d1d0000000a00" + "010100010101816602" + "0001"
+                    + "0201000100018176020401ff" + "010501" + "0101670501" + "01IDTIME02" + "010163TIME01ID")
+            .replace("ID", "00000000000000050000000000000001")
+            .replace("TIME", "0900000000000000");
+
+    private static final Map<String, String> SAMPLES = Map.of(
+            "0a" + ZIPLIST,
+            "a 5 b -300",
+            "0e02" + ZIPLIST + ZIPLIST,
+            "a 5 b -300 a 5 b -300",
+            "0c" + ZIPLIST,
+            "a5.0 b-300.0",
+            "0d" + ZIPLIST,
+            "a5 b-300",
+            "0302016103312e350162ff",
+            "a1.5 b-Infinity",
+            "09080101610101" + "7800ff",
+            "ax",
+            "00c3050a0061e00000",
+            "aaaaaaaaaa");
+
+    private final ByteBudget room = new ByteBudget(64 << 20);
+
+    private DumpedValue decode(byte[] body) {
+        return decode(DumpedValue.sealed(new RdbOutput(0).raw(Bytes.wrap(body)), 80));
+    }
+
+    private DumpedValue decode(String hex) {
+        return decode(HexFormat.of().parseHex(hex));
+    }
+
+    private DumpedValue decode(Bytes payload) {
+        PayloadBudget budget = new PayloadBudget(room);
+        try {
+            return DumpedValue.decode(payload, 7, budget);
+        } finally {
+            budget.release();
+        }
+    }
+
+    @Test
+    void theEncodingsOfOlderServersAreRead() {
+        SAMPLES.forEach((hex, text) -> {
+            DumpedValue value = decode(hex);
+            assertThat(value.elements().stream()
+                            .map(one -> Argument.shown(one.name())
+                                    + (value.kind().hasScores() ? "" + one.score() : Argument.shown(one.value()))))
+                    .containsExactly(text.split(" ", -1));
+        });
+        DumpedValue stream = decode(OLDEST_STREAM);
+        assertThat(stream.elements()).hasSize(6);
+        assertThat(decode(stream.encode(new PayloadBudget(room)))).isEqualTo(stream);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0005, ends within",
+        "000161ff, bytes follow",
+        "020201610161, twice",
+        "0200, empty",
+        "07, type 7",
+        "03010161fd, not a number",
+        "00c302032000, compressed",
+        "00c301807fffffff00, 16 MiB"
+    })
+    void theErrorSaysWhatIsWrong(String hex, String why) {
+        assertThatThrownBy(() -> decode(hex))
+                .isInstanceOf(CommandException.class)
+                .hasMessageContaining(why);
+    }
+
+    @Test
+    void damageUnderAValidChecksumGivesAValueOrAnErrorReply() {
+        for (String hex : Stream.concat(SAMPLES.keySet().stream(), Stream.of(OLDEST_STREAM))
+                .toList()) {
+            for (int at = 0; at < hex.length() / 2; at++) {
+                for (int wrong = 0; wrong < 256; wrong++) {
+                    byte[] body = HexFormat.of().parseHex(hex);
+                    body[at] = (byte) wrong;
+                    Throwable thrown = catchThrowable(() -> decode(body));
+                    if (thrown != null && !(thrown instanceof CommandException)) {
+                        throw new AssertionError(HexFormat.of().formatHex(body), thrown);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void aGroupStillDeliversALateEntryAfterARestore() {
+        StreamRecord late = new StreamRecord.Entry(
+                new StreamId(5, 1), new StreamRecord.Origin(1, 1), List.of(Bytes.EMPTY, Bytes.EMPTY));
+        StreamRecord.Group fresh = StreamRecord.Group.after(Bytes.EMPTY, StreamId.ZERO, 0);
+        StreamRecord ahead = new StreamRecord.Group(Bytes.EMPTY, StreamId.ZERO, new StreamId(9, 0), 1, fresh.passed());
+        DumpedValue stream = new DumpedValue(
+                Kind.STREAM, Stream.of(late, ahead).map(StreamRecords::encode).toList());
+
+        assertThat(decode(stream.encode(new PayloadBudget(room))).elements())
+                .contains(StreamRecords.encode(StreamRecord.Group.after(Bytes.EMPTY, new StreamId(5, 0), -1)));
+    }
+}
