@@ -28,6 +28,7 @@ services:
       <<: *settings
       DOTKV_NAME: n1
       DOTKV_ADVERTISE: "n1:3001"
+      DOTKV_REDIS_ADVERTISE: "127.0.0.1:6381"
     ports: ["127.0.0.1:3001:3001", "127.0.0.1:6381:6379"]
     volumes: ["n1-data:/var/lib/dotkv"]
   n2:
@@ -36,6 +37,7 @@ services:
       <<: *settings
       DOTKV_NAME: n2
       DOTKV_ADVERTISE: "n2:3001"
+      DOTKV_REDIS_ADVERTISE: "127.0.0.1:6382"
     ports: ["127.0.0.1:3002:3001", "127.0.0.1:6382:6379"]
     volumes: ["n2-data:/var/lib/dotkv"]
   n3:
@@ -44,6 +46,7 @@ services:
       <<: *settings
       DOTKV_NAME: n3
       DOTKV_ADVERTISE: "n3:3001"
+      DOTKV_REDIS_ADVERTISE: "127.0.0.1:6383"
     ports: ["127.0.0.1:3003:3001", "127.0.0.1:6383:6379"]
     volumes: ["n3-data:/var/lib/dotkv"]
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -208,6 +209,34 @@ final class RedisAccessTest {
             manage("user limit batch --requests-per-second 1");
             GuardedNode.await(
                     "the rate counts", () -> other.text("GET", "cart:2").contains("(RATE_LIMITED)"));
+        }
+    }
+
+    @Test
+    void aUserObservesOnlyWhatItMayRead() throws Exception {
+        try (RespClient client = connect()) {
+            client.call("HELLO", 3, "AUTH", "observer", newUser("observer"));
+            for (String command : List.of(
+                    "MONITOR",
+                    "SLOWLOG GET",
+                    "SLOWLOG RESET",
+                    "LATENCY RESET",
+                    "CONFIG RESETSTAT",
+                    "CONFIG SET slowlog-max-len 1")) {
+                assertThat(client.text((Object[]) command.split(" ", -1)))
+                        .as(command)
+                        .startsWith("-NOPERM");
+            }
+            assertThat(client.call("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "hidden", "PREFIX", "cart:seen"))
+                    .isEqualTo("OK");
+            manage("put hidden 1");
+            manage("put cart:seen 1");
+
+            assertThat(Stream.generate(() -> String.valueOf(client.read()))
+                            .filter(message -> !message.contains("null"))
+                            .findFirst())
+                    .contains("[invalidate, [cart:seen]]");
+            assertThat(client.text("INFO", "keyspace")).isEqualTo("# Keyspace\r\n");
         }
     }
 }

@@ -23,6 +23,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kubernetes.PodSupervisor;
 import io.dotkv.node.NodeAssembly;
 import io.dotkv.redis.pubsub.ExpiryEvents;
+import io.dotkv.redis.tracking.Invalidations;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.feed.ConsumerGroup;
 import io.dotkv.replication.grpc.GrpcPullPrompt;
@@ -223,6 +224,11 @@ final class Layers {
         return Objects.requireNonNull(followed);
     }
 
+    @Nullable
+    LocalStorage storage() {
+        return storage;
+    }
+
     /** How many replicas a key has. */
     int replicas() {
         return replicas;
@@ -359,6 +365,7 @@ final class Layers {
         ExpiryEvents expiry = new ExpiryEvents(own);
         if (storage != null) {
             storage.onExpiry(expiry);
+            storage.onRows(new Invalidations(own));
         }
         var _ = members.watch(view -> {
             own.follow(view.members());

@@ -9,6 +9,7 @@ import io.dotkv.discovery.Seed;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.connection.SentinelCommand;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.ScrubSettings;
@@ -210,7 +211,12 @@ record NodeSettings(
     record Joining(DiscoverySettings discovery, int expect, boolean isJoinOnly) {}
 
     /** @param level of the commands in the available databases */
-    record RedisChoice(HostPort listen, Consistency level, boolean runsScripts, OptionalInt strictDatabase) {}
+    record RedisChoice(
+            HostPort listen,
+            Consistency level,
+            boolean runsScripts,
+            OptionalInt strictDatabase,
+            SentinelCommand.Options sentinel) {}
 
     /** Addresses of layers of this node that run in other processes. */
     record Remote(Optional<HostPort> storage, Optional<HostPort> gossip, Optional<HostPort> cluster) {}

@@ -4,8 +4,11 @@ import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.connection.SentinelCommand;
 import io.dotkv.redis.pubsub.EventLetters;
 import io.dotkv.replication.api.Consistency;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,35 @@ final class RedisOptions {
     private boolean noScripts;
 
     @Option(
+            names = "--redis-advertise",
+            paramLabel = "HOST:PORT",
+            converter = HostPortConverter.class,
+            description =
+                    "Address of the Redis port that SENTINEL tells clients. Default: the one that a client has reached.")
+    private @Nullable HostPort advertise;
+
+    @Option(
+            names = "--redis-sentinel-names",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "mymaster",
+            description = "Names of the masters that SENTINEL MASTERS lists. Default: ${DEFAULT-VALUE}.")
+    private List<String> sentinelNames = new ArrayList<>();
+
+    private SentinelCommand.Options sentinel() {
+        UsageException.refuse(
+                advertise != null && (advertise.isWildcard() || advertise.port() == 0),
+                "--redis-advertise needs a host and a port that clients can reach");
+        UsageException.refuse(
+                !sentinelNames.stream().allMatch(name -> name.matches("[!-~]{1,1024}")),
+                "--redis-sentinel-names takes names of printable ASCII without spaces");
+        return new SentinelCommand.Options(
+                List.copyOf(sentinelNames),
+                Optional.ofNullable(advertise),
+                level != Consistency.ONE && level != Consistency.LOCAL_QUORUM);
+    }
+
+    @Option(
             names = "--redis-strict-database",
             paramLabel = "N|none",
             description =
@@ -76,6 +108,6 @@ final class RedisOptions {
         }
         UsageException.refuse(!runsReplication, "--redis is for the process that runs the replication layer");
         security.requireProtected("--redis", listen);
-        return Optional.of(new NodeSettings.RedisChoice(listen, level, !noScripts, strictDatabase()));
+        return Optional.of(new NodeSettings.RedisChoice(listen, level, !noScripts, strictDatabase(), sentinel()));
     }
 }

@@ -6,6 +6,8 @@ import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.connection.ConfigParameter;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.NodeFacts;
+import io.dotkv.redis.connection.Observation;
+import io.dotkv.redis.connection.SentinelCommand;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.SettingsRegister;
@@ -25,14 +27,17 @@ import io.dotkv.server.NodeServer;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.FileLimits;
 import io.dotkv.server.connection.SidePort;
+import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +52,7 @@ final class RedisServices {
     private final NodeSettings.RedisChoice choice;
     private final NodeServer server;
     private final RedisPort port;
+    private final SentinelCommand sentinel;
     private final SettingsRegister register;
     private volatile @Nullable SidePort listening;
 
@@ -75,7 +81,8 @@ final class RedisServices {
                         settings.memory().commandBytes(),
                         register),
                 new Databases.Listeners(events.listener(commands), lines));
-        Sessions sessions = new Sessions(databases, commands);
+        Observation observation = new Observation(layers.bus(), settings.memory());
+        Sessions sessions = new Sessions(databases, commands, observation);
         this.port = new RedisPort(
                 sessions,
                 api,
@@ -86,12 +93,26 @@ final class RedisServices {
                 Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unknown"),
                 this::port,
                 Connections.bound(FileLimits.ofProcess(), settings.memory()),
-                () -> Node.isServing(layers.replication()) && isReady());
+                () -> Node.isServing(layers.replication()) && isReady(),
+                keysOf(layers.storage(), () -> 0));
         DataCommands.addTo(sessions, lines, layers.bus().bookmarks(), layers::replicas);
         ScriptCommands.addTo(commands, ScriptLimits.of(settings.memory().scriptBytes()), choice.runsScripts());
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
 
-        ConnectionCommands.addTo(commands, port, facts, parameters(facts, events));
+        ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation);
+        this.sentinel = new SentinelCommand(layers.bus(), facts, choice.sentinel(), ports.watches());
+        sentinel.addTo(commands);
+        var _ = layers.members().watch(view -> {
+            observation.follow(view);
+            sentinel.follow(view);
+        });
+    }
+
+    private static NodeFacts.Keys keysOf(@Nullable LocalStorage storage, LongSupplier evicted) {
+        return storage == null
+                ? new NodeFacts.Keys(() -> CompletableFuture.completedFuture(List.of()), () -> 0, evicted)
+                : new NodeFacts.Keys(
+                        storage::databases, () -> storage.statistics().expiredRows(), evicted);
     }
 
     /** What is true of a node in the words of Redis. */
@@ -129,6 +150,7 @@ final class RedisServices {
     void start() throws IOException {
         register.start();
         listening = server.listen(choice.listen().socketAddress(), port);
+        sentinel.start(new HostPort((address().isWildcard() ? settings.advertise() : address()).host(), port()));
         LOG.info(
                 "node {} speaks the Redis protocol on {}",
                 settings.name(),
@@ -147,6 +169,7 @@ final class RedisServices {
         if (open == null) {
             return;
         }
+        sentinel.stop();
         open.close();
         try {
             port.finish().get(FINISH_MILLIS, TimeUnit.MILLISECONDS);

@@ -26,6 +26,7 @@ public final class Bus implements AutoCloseable {
     public static final int MAX_PAYLOAD_BYTES = 8 << 20;
 
     private final Clock clock;
+    private final Demand demand = new Demand();
     private final LocalListeners local;
     private final EventSetting setting;
     private final BusLinks links;
@@ -49,12 +50,12 @@ public final class Bus implements AutoCloseable {
      */
     public Bus(BusPorts ports, long bytes, String eventLetters) {
         clock = ports.clock();
-        local = new LocalListeners(new ByteBudget(bytes / 4));
+        local = new LocalListeners(new ByteBudget(bytes / 4), demand);
         setting = new EventSetting(eventLetters);
         links = new BusLinks(ports, local, setting);
         unsent = new ByteBudget(bytes / 4);
         bookmarks = new BusBookmarks(ports, links);
-        service = new BusGrpcService(ports, new ByteBudget(bytes / 2), unsent, bookmarks, heard -> {
+        service = new BusGrpcService(ports, new ByteBudget(bytes / 2), unsent, bookmarks, demand, heard -> {
             // Each node that has it tells those that start later.
             if (setting.merge(heard.getEventClasses())) {
                 links.tell();
@@ -109,6 +110,41 @@ public final class Bus implements AutoCloseable {
             room = there == 0 ? room : CompletableFuture.allOf(room, session.room());
         }
         return new Published(receivers, room);
+    }
+
+    /** As {@link #settled}, and gives whether every live member has answered. */
+    public CompletionStage<Boolean> acknowledged() {
+        return links.acknowledged();
+    }
+
+    /** Whether anybody in the cluster listens in the space of this topic. It costs one read of a counter. */
+    public boolean isWanted(Topic topic) {
+        return demand.exists(topic.space());
+    }
+
+    /**
+     * Sends a message of a publisher that cannot wait. The listeners of a node that is too far behind get an empty
+     * payload in place of the messages that they miss.
+     */
+    public void stream(Topic topic, Bytes payload) {
+        publishHere(topic, payload);
+        for (BusSession session : service.sessions()) {
+            session.stream(topic, payload);
+        }
+    }
+
+    /** Sends a message to the listeners of this node only. */
+    public void publishHere(Topic topic, Bytes payload) {
+        var _ = local.deliver(topic, payload);
+    }
+
+    /** The {@linkplain Topic#redisAddress addresses} of the other nodes that listen here, in order. */
+    public List<Bytes> redisAddresses() {
+        return service.sessions().stream()
+                .flatMap(BusSession::redisAddresses)
+                .map(Topic::name)
+                .sorted()
+                .toList();
     }
 
     /** Whether a message would be refused at present. */

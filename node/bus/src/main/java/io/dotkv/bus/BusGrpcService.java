@@ -31,6 +31,7 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
     private final ByteBudget unsent;
     private final Consumer<ListenRequest> onRequest;
     private final BusBookmarks bookmarks;
+    private final Demand demand;
     private final Map<String, BusSession> sessions = new ConcurrentHashMap<>();
     private final RateLimiter oncePerMinute = RateLimiter.create(1.0 / 60);
 
@@ -40,7 +41,9 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
             ByteBudget interests,
             ByteBudget unsent,
             BusBookmarks bookmarks,
+            Demand demand,
             Consumer<ListenRequest> onRequest) {
+        this.demand = demand;
         this.ports = ports;
         this.interests = interests;
         this.unsent = unsent;
@@ -67,7 +70,7 @@ final class BusGrpcService extends BusServiceGrpc.BusServiceImplBase {
     @Override
     public StreamObserver<ListenRequest> listen(StreamObserver<ListenResponse> responses) {
         ServerCallStreamObserver<ListenResponse> out = (ServerCallStreamObserver<ListenResponse>) responses;
-        Requests requests = new Requests(new BusSession(out, ports.scheduler(), interests, unsent));
+        Requests requests = new Requests(new BusSession(out, ports.scheduler(), interests, unsent, demand));
         out.setOnReadyHandler(requests.session::drain);
         out.setOnCancelHandler(() -> requests.end(Status.CANCELLED));
         return requests;

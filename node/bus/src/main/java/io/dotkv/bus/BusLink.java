@@ -146,7 +146,12 @@ final class BusLink {
         complete(known);
     }
 
+    boolean isSilent() {
+        return isSilent;
+    }
+
     private void stopWaiting() {
+        local.lost();
         isSilent = true;
         complete(sent);
         complete(unsent);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class BusLinks {
 
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final BusPorts ports;
     private final LocalListeners local;
     private final EventSetting setting;
     private final Map<Place, Linked> links = new LinkedHashMap<>();
     private Map<Place, Long> incarnations = Map.of();
     private boolean isNeeded;
+    private boolean isProbeDue;
 
     /** What has changed since the last task; null if no task is due. */
     private @Nullable Set<Topic> changed;
@@ -49,6 +53,9 @@ final class BusLinks {
                         .replication()
                         .ifPresent(address -> others.put(new Place(member.node(), address), member.incarnation())));
         ports.scheduler().execute(() -> {
+            if (!incarnations.keySet().containsAll(others.keySet())) {
+                local.lost();
+            }
             incarnations = others;
             relink();
         });
@@ -76,6 +83,33 @@ final class BusLinks {
             isNeeded = true;
             relink();
         }
+        probeLater();
+    }
+
+    /** Without requests, a member that has nothing to invalidate could not be told from one that is cut off. */
+    private void probeLater() {
+        if (!isProbeDue && local.count(Topic.INVALIDATIONS) > 0) {
+            isProbeDue = true;
+            var _ = ports.scheduler()
+                    .schedule(
+                            () -> {
+                                isProbeDue = false;
+                                tell();
+                            },
+                            PROBE_NANOS);
+        }
+    }
+
+    /** A link that falls silent while this waits tells its listeners of the loss first. */
+    CompletionStage<Boolean> acknowledged() {
+        return areAllAnswering()
+                .thenCompose(are ->
+                        are ? settled().thenCompose(_ -> areAllAnswering()) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletionStage<Boolean> areAllAnswering() {
+        return CompletableFuture.supplyAsync(
+                () -> links.values().stream().noneMatch(linked -> linked.link.isSilent()), ports.scheduler()::execute);
     }
 
     CompletionStage<Void> settled() {

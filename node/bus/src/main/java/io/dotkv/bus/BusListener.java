@@ -11,4 +11,7 @@ public interface BusListener {
 
     /** Another node has told of its interest in the same topic. */
     default void othersChanged() {}
+
+    /** Messages of {@link Topic#INVALIDATIONS} may have been lost, because a link has broken or a member has come. */
+    default void lost() {}
 }

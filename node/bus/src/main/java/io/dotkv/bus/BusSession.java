@@ -12,8 +12,10 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +42,11 @@ final class BusSession {
 
     private final Deque<Publication> queue = new ArrayDeque<>();
     private final ByteBudget interestRoom;
+    private final Demand demand;
 
-    private long heldBytes;
+    /** The spaces for which the mark of a gap waits in the queue. */
+    private final Set<Space> gaps = EnumSet.noneOf(Space.class);
+
     private long queuedBytes;
     private long taken;
 
@@ -56,7 +61,9 @@ final class BusSession {
             ServerCallStreamObserver<ListenResponse> out,
             Scheduler scheduler,
             ByteBudget interestRoom,
-            ByteBudget unsent) {
+            ByteBudget unsent,
+            Demand demand) {
+        this.demand = demand;
         this.out = out;
         this.scheduler = scheduler;
         this.interestRoom = interestRoom;
@@ -90,9 +97,9 @@ final class BusSession {
             }
             Map<Topic, Integer> table = interests.of(topic.space());
             if (change.getListeners() <= 0) {
-                hold(table.remove(topic) == null ? 0 : -topic.weightBytes());
+                hold(topic, table.remove(topic) == null ? 0 : -1);
             } else {
-                hold(table.put(topic, change.getListeners()) == null ? topic.weightBytes() : 0);
+                hold(topic, table.put(topic, change.getListeners()) == null ? 1 : 0);
             }
             if (change.getListeners() > 0 && change.getWaitedMicros() > 0) {
                 sinceNanos.put(topic, nowNanos - TimeUnit.MICROSECONDS.toNanos(change.getWaitedMicros()));
@@ -103,9 +110,9 @@ final class BusSession {
         return !interestRoom.isExceeded();
     }
 
-    private void hold(long bytes) {
-        heldBytes += bytes;
-        interestRoom.add(bytes);
+    private void hold(Topic topic, int count) {
+        interestRoom.add(count * topic.weightBytes());
+        demand.change(topic.space(), count);
     }
 
     /** Answers the last request, behind the messages that wait. */
@@ -124,6 +131,26 @@ final class BusSession {
         }
         drain();
         return receivers;
+    }
+
+    /**
+     * See {@link Bus#stream}. Messages are dropped while the mark of a gap waits, since the mark arrives after them.
+     */
+    void stream(Topic topic, Bytes payload) {
+        synchronized (this) {
+            boolean isFull = queuedBytes > MUCH_BYTES && unsent.heldBytes() > unsent.maxBytes() / 2;
+            if (gaps.contains(topic.space()) || !enqueue(topic, isFull ? Bytes.EMPTY : payload)) {
+                return;
+            }
+            if (isFull) {
+                gaps.add(topic.space());
+            }
+        }
+        drain();
+    }
+
+    Stream<Topic> redisAddresses() {
+        return interests.of(Space.REDIS_ADDRESS).keySet().stream();
     }
 
     int receivers(Topic topic) {
@@ -188,6 +215,9 @@ final class BusSession {
         long bytes = 0;
         while (!queue.isEmpty() && bytes < RESPONSE_BYTES) {
             bytes += weightOf(queue.getFirst());
+            if (queue.getFirst().getPayload().isEmpty()) {
+                gaps.remove(queue.getFirst().getSpace());
+            }
             response.addPublications(queue.removeFirst());
             taken++;
         }
@@ -220,9 +250,12 @@ final class BusSession {
                 return;
             }
             isEnded = true;
-            interests.topics().forEach(topic -> interests.of(topic.space()).remove(topic));
+            interests.topics().forEach(topic -> {
+                interests.of(topic.space()).remove(topic);
+                hold(topic, -1);
+            });
             sinceNanos.clear();
-            hold(-heldBytes);
+
             queue.clear();
             unsent.release(queuedBytes);
             queuedBytes = 0;

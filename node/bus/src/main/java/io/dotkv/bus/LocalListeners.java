@@ -15,6 +15,7 @@ final class LocalListeners {
 
     private final TopicTable<Listeners> table = new TopicTable<>();
     private final ByteBudget room;
+    private final Demand demand;
 
     /** Those of one topic. */
     private static final class Listeners {
@@ -39,7 +40,8 @@ final class LocalListeners {
         }
     }
 
-    LocalListeners(ByteBudget room) {
+    LocalListeners(ByteBudget room, Demand demand) {
+        this.demand = demand;
         this.room = room;
     }
 
@@ -51,6 +53,7 @@ final class LocalListeners {
         Listeners among = table.of(topic.space()).computeIfAbsent(topic, _ -> new Listeners());
         Entry entry = new Entry(topic, listener, among);
         among.all.add(entry);
+        demand.change(topic.space(), 1);
         among.counted = among.counted + 1;
         return entry;
     }
@@ -66,6 +69,7 @@ final class LocalListeners {
     /** Removes one that is withdrawn. */
     synchronized void remove(Entry entry) {
         if (entry.among.all.remove(entry)) {
+            demand.change(entry.topic.space(), -1);
             room.release(2 * entry.topic.weightBytes());
             if (entry.among.all.isEmpty()) {
                 table.of(entry.topic.space()).remove(entry.topic);
@@ -121,5 +125,10 @@ final class LocalListeners {
             receivers += among.all.size();
         }
         return receivers;
+    }
+
+    /** See {@link BusListener#lost}. */
+    void lost() {
+        table.matching(Topic.INVALIDATIONS).forEach(among -> among.all.forEach(entry -> entry.listener.lost()));
     }
 }

@@ -9,6 +9,21 @@ public record Topic(Space space, Bytes name) {
     /** Has room for the longest key behind the prefix of a keyspace notification. */
     public static final int MAX_NAME_BYTES = 8 << 10;
 
+    /** The keys that change at any replica. */
+    public static final Topic INVALIDATIONS = new Topic(Space.INVALIDATION, Bytes.EMPTY);
+
+    /** The commands of all Redis clients. */
+    public static final Topic MONITOR = new Topic(Space.MONITOR, Bytes.EMPTY);
+
+    public static Topic channel(String name) {
+        return new Topic(Space.CHANNEL, Bytes.utf8(name));
+    }
+
+    /** A node listens to the address of its Redis port, and so makes that address known. */
+    public static Topic redisAddress(String address) {
+        return new Topic(Space.REDIS_ADDRESS, Bytes.utf8(address));
+    }
+
     /** About what an entry for it takes in a table. A pattern counts more, since each message is matched with it. */
     long weightBytes() {
         return 256L + (space == Space.PATTERN ? 64L : 1L) * name.length();

@@ -27,10 +27,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bus of node a listens at that of node b, on one thread and on virtual time. */
 final class BusTest {
@@ -220,5 +223,65 @@ final class BusTest {
 
     private Bus.@Nullable Listening wide(int number) {
         return a.subscribe(new Topic(Space.CHANNEL, Bytes.utf8(number + "x".repeat(8_000))), (_, _) -> {});
+    }
+
+    private CompletableFuture<Boolean> trackUntil(Runnable onLoss) {
+        time.runFor(1);
+        assertThat(a.subscribe(Topic.INVALIDATIONS, new BusListener() {
+                    @Override
+                    public void received(Bytes name, Bytes payload) {
+                        heard.add(payload);
+                    }
+
+                    @Override
+                    public void lost() {
+                        onLoss.run();
+                    }
+                }))
+                .isNotNull();
+        CompletableFuture<Boolean> acknowledged = a.acknowledged().toCompletableFuture();
+        time.runFor(1);
+        return acknowledged;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"silence", "restart", "new member"})
+    void aListenerForInvalidationsHearsOfEachPossibleLoss(String fault) {
+        AtomicBoolean isLost = new AtomicBoolean();
+        assertThat(trackUntil(() -> isLost.set(true))).isCompletedWithValue(true);
+        time.runFor(10 * SECOND);
+        assertThat(isLost).isFalse();
+
+        switch (fault) {
+            case "silence" -> isReading = false;
+            case "restart" -> restartB();
+            default -> a.follow(List.of(member("b", 1, Health.ALIVE), member("c", 1, Health.ALIVE)));
+        }
+        time.runFor(6 * SECOND);
+
+        assertThat(isLost).isTrue();
+    }
+
+    @Test
+    void aNodeThatDoesNotAnswerHasNotAcknowledged() {
+        hasService = false;
+        assertThat(trackUntil(() -> {})).isCompletedWithValue(false);
+    }
+
+    @Test
+    void aStreamThatIsNotReadHasAGapAndLeavesRoomForPublishers() {
+        assertThat(b.isWanted(Topic.MONITOR)).isFalse();
+        var _ = subscribe(Topic.MONITOR);
+        assertThat(b.isWanted(Topic.MONITOR)).isTrue();
+        isReading = false;
+        Stream.generate(() -> LARGE).limit(10).forEach(line -> b.stream(Topic.MONITOR, line));
+        assertThat(b.isOverloaded()).isFalse();
+
+        resume();
+        b.stream(Topic.MONITOR, LARGE);
+        assertThat(heard).containsExactly(LARGE, LARGE, LARGE, Bytes.EMPTY, LARGE);
+
+        b.follow(List.of(member("a", 1, Health.DEAD)));
+        assertThat(b.isWanted(Topic.MONITOR)).isFalse();
     }
 }

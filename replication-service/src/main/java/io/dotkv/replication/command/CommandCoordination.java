@@ -279,7 +279,7 @@ final class CommandCoordination {
     }
 
     private static Executed executed(Execution execution, int copies) {
-        return new Executed(execution.reply(), execution.effect(), copies);
+        return new Executed(execution.reply(), execution.effect(), copies, execution.delta());
     }
 
     /** Ends the next command with a failure, and all that may have run with it. */

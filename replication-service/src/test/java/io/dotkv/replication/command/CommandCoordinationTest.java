@@ -193,7 +193,8 @@ class CommandCoordinationTest {
         assertThat(run.executed(call(A, 0, 1), done(CHANGE), 0))
                 .containsExactly(
                         new Stage(stagedAt(A).all().getFirst()),
-                        new Answer(List.of(new Result.Done<>(new Executed(Reply.OK, Executed.Effect.CHANGED, 0)))));
+                        new Answer(List.of(new Result.Done<>(
+                                new Executed(Reply.OK, Executed.Effect.CHANGED, 0, CHANGE.delta())))));
     }
 
     @Test

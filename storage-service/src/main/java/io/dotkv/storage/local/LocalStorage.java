@@ -6,6 +6,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.DatabaseSize;
 import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.HintPage;
 import io.dotkv.storage.api.MutationListener;
@@ -13,6 +14,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
@@ -334,6 +336,20 @@ public final class LocalStorage implements Storage {
     /** Sets who is told of an unexpected exception of a reader. Its caller only sees an unknown outcome. */
     public void onDefect(Consumer<RuntimeException> listener) {
         readers.onDefect(listener);
+    }
+
+    /** Sets who is told of keys that change. */
+    public void onRows(RowListener listener) {
+        shards.forEach(shard -> shard.onRows(listener));
+    }
+
+    /** Estimates the keys of the whole cluster from a bounded sample of the replicas here. Fails if it is refused. */
+    public CompletionStage<List<DatabaseSize>> databases() {
+        return byReader(state -> Outcome.done(StorageDescriber.databases(
+                        state, engine, environment.clock().wallMillis())))
+                .thenCompose(outcome -> outcome instanceof Outcome.Done(List<DatabaseSize> sizes)
+                        ? CompletableFuture.completedFuture(sizes)
+                        : CompletableFuture.failedFuture(new IllegalStateException(outcome.trouble())));
     }
 
     /** Sets who is told of keys that expire. */

@@ -2,6 +2,7 @@ package io.dotkv.storage.local;
 
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.DatabaseSize;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.StorageDescription;
 import io.dotkv.storage.api.StorageOverview;
@@ -12,6 +13,7 @@ import io.dotkv.storage.hint.HintStore;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.ReplicaView;
+import io.dotkv.storage.replica.store.DatabaseSample;
 import io.dotkv.storage.replica.store.EngineKeys;
 import io.dotkv.storage.replica.store.KeySample;
 import java.util.List;
@@ -48,11 +50,20 @@ final class StorageDescriber {
         return partitions;
     }
 
-    private static double keysPerPartition(StorageState state, Engine engine) {
-        List<PartitionId> whole = state.held().stream()
+    private static List<PartitionId> wholePartitions(StorageState state) {
+        return state.held().stream()
                 .filter(replica -> replica.reading().voting())
                 .map(Replica::partition)
                 .toList();
+    }
+
+    static List<DatabaseSize> databases(StorageState state, Engine engine, long wallMillis) {
+        return DatabaseSample.of(
+                engine, wholePartitions(state), state.assignment().partitions(), wallMillis);
+    }
+
+    private static double keysPerPartition(StorageState state, Engine engine) {
+        List<PartitionId> whole = wholePartitions(state);
         return (double) KeySample.of(engine, whole).keys() / Math.max(1, whole.size());
     }
 

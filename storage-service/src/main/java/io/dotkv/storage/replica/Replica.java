@@ -8,6 +8,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.PartitionBallot;
 import io.dotkv.storage.collection.CollectionPorts;
@@ -27,10 +28,12 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import io.dotkv.storage.replica.store.PeerFormats;
 import io.dotkv.storage.replica.store.PlacementRecord;
 import io.dotkv.storage.replica.store.RetiredActors;
+import io.dotkv.storage.replica.write.ChangeNotices;
 import io.dotkv.storage.replica.write.RowWriter;
 import io.dotkv.storage.replica.write.SiblingCount;
 import io.dotkv.storage.replica.write.Staging;
 import io.dotkv.storage.strict.GroupProposer;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -376,6 +379,11 @@ public final class Replica {
      */
     public boolean mustSync() {
         return mustSync;
+    }
+
+    /** What the last flush changes for clients. The engine must not have its batch yet. */
+    public List<RowListener.Notice> notices(Engine engine) {
+        return ChangeNotices.of(rows.staging(), key -> store.row(engine, key));
     }
 
     /** The last flush has failed, and with it the engine: readers need not wait for it. Nothing is written any more. */

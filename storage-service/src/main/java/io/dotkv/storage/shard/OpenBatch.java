@@ -1,6 +1,7 @@
 package io.dotkv.storage.shard;
 
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
@@ -18,10 +19,14 @@ import java.util.Set;
  */
 final class OpenBatch {
 
+    /** For a listener that has begun to listen while the batch was being written. */
+    private static final List<RowListener.Notice> NOT_COLLECTED = List.of(RowListener.Notice.ANY_KEY);
+
     private final Engine engine;
     private final boolean syncs;
     private final PendingKeys pending;
     private final Set<Replica> changed = new LinkedHashSet<>();
+    private volatile RowListener listener = RowListener.NONE;
     private long bytes;
     private boolean hasDeferred;
 
@@ -32,6 +37,11 @@ final class OpenBatch {
         this.engine = engine;
         this.syncs = syncs;
         this.pending = pending;
+    }
+
+    /** Any thread. */
+    void onRows(RowListener other) {
+        listener = other;
     }
 
     void add(Replica replica) {
@@ -69,9 +79,13 @@ final class OpenBatch {
             }
         }
         if (!flushed.isEmpty()) {
+            List<RowListener.Notice> notices = listener.isListening() ? noticesOf(flushed) : NOT_COLLECTED;
             engine.write(batch, isSynced);
             isLogAhead = !isSynced;
             flushed.forEach(Replica::written);
+            if (listener.isListening()) {
+                listener.changed(notices);
+            }
         } else if (isSynced && isLogAhead) {
             // What was asked for was there already, and may be in an earlier batch.
             engine.sync();
@@ -80,6 +94,12 @@ final class OpenBatch {
         pending.written();
         clear();
         return !flushed.isEmpty();
+    }
+
+    private List<RowListener.Notice> noticesOf(List<Replica> flushed) {
+        return flushed.stream()
+                .flatMap(replica -> replica.notices(engine).stream())
+                .toList();
     }
 
     /** The partitions of the batch and some others. */

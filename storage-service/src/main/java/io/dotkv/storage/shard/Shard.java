@@ -8,6 +8,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.replica.Replica;
@@ -86,6 +87,11 @@ public final class Shard {
     /** Sets who is told of the damaged rows that upkeep meets, on the thread of the shard. */
     public void onDamage(Consumer<Key> listener) {
         upkeep.onDamage(listener);
+    }
+
+    public void onRows(RowListener listener) {
+        batch.onRows(listener);
+        upkeep.onRows(listener);
     }
 
     public void onExpiry(ExpiryListener listener) {

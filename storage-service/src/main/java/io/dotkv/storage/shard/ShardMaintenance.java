@@ -3,6 +3,7 @@ package io.dotkv.storage.shard;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.ExpiryListener;
+import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.replica.Replica;
 import java.util.Collection;
 import java.util.List;
@@ -25,6 +26,7 @@ final class ShardMaintenance {
     private volatile List<Replica> replicas = List.of();
     private volatile Consumer<Key> onDamage = _ -> {};
     private volatile ExpiryListener onExpiry = ExpiryListener.NONE;
+    private volatile RowListener onRows = RowListener.NONE;
     private long dueNanos;
     private int from;
 
@@ -39,6 +41,10 @@ final class ShardMaintenance {
 
     void onExpiry(ExpiryListener listener) {
         onExpiry = listener;
+    }
+
+    void onRows(RowListener listener) {
+        onRows = listener;
     }
 
     void own(Collection<Replica> owned) {
@@ -108,10 +114,13 @@ final class ShardMaintenance {
         for (int turn = 0; turn < owned.size(); turn++) {
             Replica replica = owned.get(Math.floorMod(from + turn, owned.size()));
             replica.proposer().onExpiry(listener);
-            if (replica.isAbandoned() || !listener.wants(replica.partition())) {
+            boolean isWanted = listener.wants(replica.partition());
+            if (replica.isAbandoned() || !(isWanted || onRows.isListening())) {
                 replica.expiry().notices().skip(wallMillis);
             } else if (left > 0) {
-                left -= replica.expiry().notices().tell(wallMillis, left, listener);
+                left -= replica.expiry()
+                        .notices()
+                        .tell(wallMillis, left, isWanted ? listener : ExpiryListener.NONE, onRows);
             }
         }
         return left <= 0;

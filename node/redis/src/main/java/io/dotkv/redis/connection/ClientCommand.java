@@ -35,7 +35,7 @@ record ClientCommand(RedisPort port) {
     private static final int MAX_FILTER_WORDS = 256;
     private static final String NO_ID = "ERR client-id should be greater than 0";
 
-    Subcommands subcommands() {
+    Subcommands subcommands(Observation observation) {
         Subcommands all = new Subcommands("client");
         all.add("ID", 0, 0, (client, _) -> Reply.of(client.id()));
         all.add("INFO", 0, 0, (client, _) -> Reply.text(lineOf(client)));
@@ -54,6 +54,7 @@ record ClientCommand(RedisPort port) {
                 MAX_FILTER_WORDS,
                 this::kill);
         all.addLater("UNBLOCK <id> [TIMEOUT|ERROR]", 1, 2, this::unblock);
+        new TrackingCommands(this, observation).addTo(all);
         return all;
     }
 
@@ -149,7 +150,7 @@ record ClientCommand(RedisPort port) {
         });
     }
 
-    private <T> CompletionStage<List<T>> each(
+    <T> CompletionStage<List<T>> each(
             ClientConnection caller, Predicate<ClientConnection> filter, Function<ClientConnection, T> action) {
         boolean isAdmin = caller.login().isAdmin();
         String user = caller.login().user();
@@ -217,7 +218,7 @@ record ClientCommand(RedisPort port) {
         return id;
     }
 
-    private static boolean isYes(Bytes word) {
+    static boolean isYes(Bytes word) {
         return switch (Argument.option(word)) {
             case "yes" -> true;
             case "no" -> false;
@@ -230,7 +231,9 @@ record ClientCommand(RedisPort port) {
         ClientProfile profile = client.profile();
         String flags = (session.isSubscribed() ? "P" : "")
                 + (session.queuedCommands() >= 0 ? "x" : "")
-                + (session.isBlocked() ? "b" : "");
+                + (session.isBlocked() ? "b" : "")
+                + (session.isMonitor() ? "O" : "")
+                + (session.reads() != null ? "t" : "");
         return "id=" + client.id() + " addr=" + client.login().peer() + " laddr=" + client.localAddress()
                 + " name=" + profile.name() + " age=" + client.ageSeconds() + " idle=" + client.idleSeconds()
                 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=" + session.database()

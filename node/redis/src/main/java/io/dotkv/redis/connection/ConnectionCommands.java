@@ -13,6 +13,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.monitor.Monitors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.ClientLogin;
 import io.dotkv.redis.port.RedisPort;
@@ -21,6 +22,7 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +38,41 @@ public final class ConnectionCommands {
 
     private ConnectionCommands() {}
 
-    public static void addTo(CommandTable table, RedisPort port, NodeFacts node, List<ConfigParameter> parameters) {
+    public static void addTo(
+            CommandTable table, RedisPort port, NodeFacts node, List<ConfigParameter> ofNode, Observation observation) {
+        List<ConfigParameter> parameters = Stream.concat(ofNode.stream(), observation.parameters().stream())
+                .toList();
+        InfoCounters counters = new InfoCounters(port.statistics(), node, observation.statistics);
+        Subcommands config = new ConfigCommand(parameters).subcommands();
+        config.addForAdmin("RESETSTAT", 0, 0, (_, _) -> {
+            counters.reset();
+            return Reply.OK;
+        });
+        TimingCommands timing = new TimingCommands(observation.slow, observation.spikes, observation.statistics);
+        List.of(
+                        CommandSpec.local("client", -2, new ClientCommand(port).subcommands(observation), NO_SCRIPT),
+                        CommandSpec.local("command", -1, new CommandCommand(table)),
+                        CommandSpec.local("config", -2, config, NO_SCRIPT),
+                        CommandSpec.local(
+                                "info", -1, new InfoCommand(port, node, counters, observation.tracking, parameters)),
+                        CommandSpec.local("slowlog", -2, timing.slowlog(), NO_SCRIPT),
+                        CommandSpec.local("latency", -2, timing.latency(), NO_SCRIPT),
+                        CommandSpec.local(
+                                "monitor",
+                                1,
+                                (session, _) -> monitor(session, observation.monitors),
+                                NO_SCRIPT,
+                                NO_MULTI))
+                .forEach(table::add);
+        addSimpleOnes(table);
+    }
+
+    private static CompletionStage<Reply> monitor(Session session, Monitors monitors) {
+        session.databases().requireUpgraded("MONITOR");
+        return Subcommands.require(session, Access.Role.ADMIN).thenCompose(_ -> monitors.start(session));
+    }
+
+    private static void addSimpleOnes(CommandTable table) {
         List.of(
                         immediate("ping", -1, ConnectionCommands::ping, WHILE_SUBSCRIBED),
                         immediate(
@@ -69,11 +105,7 @@ public final class ConnectionCommands {
                                 NO_AUTH,
                                 NO_SCRIPT,
                                 UNQUEUED,
-                                WHILE_SUBSCRIBED),
-                        CommandSpec.local("client", -2, new ClientCommand(port).subcommands(), NO_SCRIPT),
-                        CommandSpec.local("command", -1, new CommandCommand(table)),
-                        CommandSpec.local("config", -2, new ConfigCommand(parameters).subcommands(), NO_SCRIPT),
-                        CommandSpec.local("info", -1, new InfoCommand(port, node)))
+                                WHILE_SUBSCRIBED))
                 .forEach(table::add);
     }
 

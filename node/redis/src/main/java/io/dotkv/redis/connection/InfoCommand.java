@@ -3,14 +3,19 @@ package io.dotkv.redis.connection;
 import com.google.common.base.Ascii;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
-import io.dotkv.redis.port.PortStatistics;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.tracking.TrackingTable;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.storage.api.DatabaseSize;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,17 +23,31 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** {@code INFO}: the fields of Redis that have a true value here. All figures are those of this node. */
+/**
+ * {@code INFO}: the fields of Redis that have a true value here. All figures but the keyspace are those of this node.
+ */
 final class InfoCommand implements Handler.Local {
 
-    private static final Set<String> ALL = Set.of("all", "default", "everything");
+    private static final Set<String> ALL = Set.of("all", "everything");
+    private static final Set<String> ON_REQUEST = Set.of("commandstats", "latencystats");
 
     private final RedisPort port;
     private final NodeFacts node;
+    private final InfoCounters counters;
+    private final TrackingTable tracking;
+    private final List<ConfigParameter> parameters;
+    private final KeyspaceEstimate keyspace;
+    private final AtomicLong peakBytes = new AtomicLong();
     private final long startedNanos = System.nanoTime();
     private final String runId = String.format(Locale.ROOT, "%040x", new BigInteger(160, new SecureRandom()));
 
@@ -37,7 +56,16 @@ final class InfoCommand implements Handler.Local {
         SUBSCRIBED
     }
 
-    InfoCommand(RedisPort port, NodeFacts node) {
+    InfoCommand(
+            RedisPort port,
+            NodeFacts node,
+            InfoCounters counters,
+            TrackingTable tracking,
+            List<ConfigParameter> parameters) {
+        this.counters = counters;
+        this.tracking = tracking;
+        this.parameters = parameters;
+        this.keyspace = new KeyspaceEstimate(node.keys().sizes());
         this.port = port;
         this.node = node;
     }
@@ -46,13 +74,21 @@ final class InfoCommand implements Handler.Local {
     public CompletionStage<Reply> run(Session session, Request request) {
         Set<String> asked =
                 request.words().stream().skip(1).map(Argument::option).collect(Collectors.toSet());
-        boolean isAll = asked.isEmpty() || !Collections.disjoint(asked, ALL);
+        Predicate<String> isAsked = name -> asked.contains(name)
+                || !Collections.disjoint(asked, ALL)
+                || ((asked.isEmpty() || asked.contains("default")) && !ON_REQUEST.contains(name));
+        CompletionStage<List<DatabaseSize>> sizes =
+                isAsked.test("keyspace") ? keyspace.get() : CompletableFuture.completedFuture(List.of());
         return port.survey(client -> waitingOf(client.session()))
-                .thenApply(waiting -> Reply.text(sections(waiting).entrySet().stream()
-                        .filter(section -> isAll || asked.contains(Ascii.toLowerCase(section.getKey())))
-                        .map(section ->
-                                "# " + section.getKey() + "\r\n" + String.join("\r\n", section.getValue()) + "\r\n")
-                        .collect(Collectors.joining("\r\n"))));
+                .thenCombineAsync(
+                        sizes,
+                        (waiting, known) -> Reply.text(sections(session, waiting, known).entrySet().stream()
+                                .filter(section -> isAsked.test(Ascii.toLowerCase(section.getKey())))
+                                .map(section -> Stream.concat(
+                                                Stream.of("# " + section.getKey()), section.getValue().get().stream())
+                                        .collect(Collectors.joining("\r\n", "", "\r\n")))
+                                .collect(Collectors.joining("\r\n"))),
+                        session.scheduler()::execute);
     }
 
     private static Optional<Waiting> waitingOf(Session session) {
@@ -61,22 +97,30 @@ final class InfoCommand implements Handler.Local {
                 : session.isSubscribed() ? Optional.of(Waiting.SUBSCRIBED) : Optional.empty();
     }
 
-    private Map<String, List<String>> sections(List<Waiting> waiting) {
-        Map<String, List<String>> sections = new LinkedHashMap<>();
-        sections.put("Server", server());
-        sections.put(
-                "Clients",
-                List.of(
-                        "connected_clients:" + port.statistics().connections(),
-                        "maxclients:" + node.maxConnections(),
-                        "blocked_clients:" + Collections.frequency(waiting, Waiting.BLOCKED),
-                        "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED)));
-        sections.put("Memory", memory());
-        sections.put("Persistence", List.of("loading:" + (node.isServing().getAsBoolean() ? 0 : 1)));
-        sections.put("Stats", stats());
-        sections.put("Replication", List.of("role:master", "connected_slaves:0"));
-        sections.put("Cluster", List.of("cluster_enabled:0"));
+    private Map<String, Supplier<List<String>>> sections(
+            Session session, List<Waiting> waiting, List<DatabaseSize> sizes) {
+        Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
+        sections.put("Server", this::server);
+        sections.put("Clients", () -> clients(waiting));
+        sections.put("Memory", () -> memory(session));
+        sections.put("Persistence", () -> List.of("loading:" + (node.isServing().getAsBoolean() ? 0 : 1)));
+        sections.put("Stats", () -> counters.stats(tracking.size()));
+        sections.put("Replication", () -> List.of("role:master", "connected_slaves:0"));
+        sections.put("Commandstats", counters::commandStats);
+        sections.put("Errorstats", counters::errorStats);
+        sections.put("Latencystats", counters::latencyStats);
+        sections.put("Cluster", () -> List.of("cluster_enabled:0"));
+        sections.put("Keyspace", () -> keyspace(session, sizes));
         return sections;
+    }
+
+    private List<String> clients(List<Waiting> waiting) {
+        return List.of(
+                "connected_clients:" + port.statistics().connections(),
+                "maxclients:" + node.maxConnections(),
+                "blocked_clients:" + Collections.frequency(waiting, Waiting.BLOCKED),
+                "tracking_clients:" + tracking.size().clients(),
+                "pubsub_clients:" + Collections.frequency(waiting, Waiting.SUBSCRIBED));
     }
 
     private List<String> server() {
@@ -95,26 +139,40 @@ final class InfoCommand implements Handler.Local {
                 "uptime_in_days:" + uptime.toDays());
     }
 
-    /** That of the heap. */
-    private static List<String> memory() {
+    /** That of the heap, and the limit of the selected database. */
+    private List<String> memory(Session session) {
         long used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-        return List.of(
-                "used_memory:" + used,
-                String.format(Locale.ROOT, "used_memory_human:%.2fM", used / (double) (1 << 20)),
-                "maxmemory:0",
-                "maxmemory_policy:noeviction");
+        List<String> lines = new ArrayList<>(bytes("used_memory", used));
+        lines.addAll(bytes("used_memory_peak", peakBytes.accumulateAndGet(used, Math::max)));
+        parameters.stream()
+                .filter(each -> each.name().startsWith("maxmemory"))
+                .forEach(each -> lines.add(each.name().replace('-', '_') + ":" + each.value(session)));
+        return lines;
     }
 
-    private List<String> stats() {
-        PortStatistics counted = port.statistics();
+    private static List<String> bytes(String name, long bytes) {
         return List.of(
-                "total_connections_received:" + counted.connectionsReceived(),
-                "total_commands_processed:" + sum(counted.commands()),
-                "total_error_replies:" + sum(counted.errors()),
-                "evicted_keys:0");
+                name + ":" + bytes, String.format(Locale.ROOT, "%s_human:%.2fM", name, bytes / (double) (1 << 20)));
     }
 
-    private static long sum(Map<String, LongAdder> counts) {
-        return counts.values().stream().mapToLong(LongAdder::sum).sum();
+    /** The strict keys hide the available database of their number. A user sees only what it could count itself. */
+    private static List<String> keyspace(Session session, List<DatabaseSize> sizes) {
+        int strict = session.databases().strictNumber();
+        Principal user = session.context().caller();
+        SortedMap<Integer, String> lines = new TreeMap<>();
+        for (DatabaseSize size : sizes) {
+            boolean isStrict = size.database() == DatabaseSize.STRICT;
+            int number = isStrict ? strict : size.database();
+            if (number >= 0
+                    && isStrict == (number == strict)
+                    && (user.has(Access.Role.OPERATE.anywhere())
+                            || user.has(Access.Role.READ.on(isStrict ? 0 : number, Bytes.EMPTY)))) {
+                lines.put(
+                        number,
+                        "db" + number + ":keys=" + size.keys() + ",expires=" + size.expiring() + ",avg_ttl="
+                                + size.averageTtlMillis());
+            }
+        }
+        return List.copyOf(lines.values());
     }
 }

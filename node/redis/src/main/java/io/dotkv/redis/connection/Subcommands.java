@@ -6,9 +6,12 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
@@ -38,6 +41,22 @@ final class Subcommands implements Handler.Local {
     /** @param usage begins with the name */
     void add(String usage, int least, int most, Action<Reply> action) {
         addLater(usage, least, most, (client, words) -> CompletableFuture.completedFuture(action.run(client, words)));
+    }
+
+    /** Adds one that only an administrator may run. */
+    void addForAdmin(String usage, int least, int most, Action<Reply> action) {
+        addLater(
+                usage,
+                least,
+                most,
+                (client, words) ->
+                        require(client.session(), Access.Role.ADMIN).thenApply(_ -> action.run(client, words)));
+    }
+
+    /** Passes the roles, the limits and the audit log, and completes on the session's scheduler. */
+    static CompletionStage<Void> require(Session session, Access.Role role) {
+        return session.execute(new Operation.Authorize(List.of(role.anywhere())))
+                .thenAccept(Errors::orThrow);
     }
 
     void addLater(String usage, int least, int most, Action<CompletionStage<Reply>> action) {

@@ -20,6 +20,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ public final class Requester {
     private final RandomSource ids;
     private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
+    private volatile @Nullable BiConsumer<Operation<?>, Object> onDone;
     private int copies = Integer.MAX_VALUE;
     private int selected;
 
@@ -106,10 +108,23 @@ public final class Requester {
         context = authenticated;
     }
 
+    /** Sets who sees the value of each operation that is done, on any thread and before its caller does. */
+    public void onDone(@Nullable BiConsumer<Operation<?>, Object> listener) {
+        onDone = listener;
+    }
+
     /** Calls the client API. The stage never fails. */
     public <R> CompletionStage<Result<R>> execute(Operation<R> operation) {
         CompletableFuture<Result<R>> running =
                 api.execute(Objects.requireNonNull(context), operation).toCompletableFuture();
+        BiConsumer<Operation<?>, Object> listener = onDone;
+        if (listener != null) {
+            running = running.whenComplete((result, _) -> {
+                if (result instanceof Result.Done<R>(R value)) {
+                    listener.accept(operation, value);
+                }
+            });
+        }
         if (WorkerThread.isCurrent() && running.state() == Future.State.SUCCESS) {
             return running;
         }

@@ -67,6 +67,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     private @Nullable Reply lastWords;
     private long readNanos = openedNanos;
     private long owedErrors;
+    private long countedBytes;
 
     /** Whether no command runs, and the next waits until the client has read. */
     private boolean wasUnwritable;
@@ -117,6 +118,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
                 flow.noteRead();
             }
             readNanos = System.nanoTime();
+            port.statistics().inputBytes().add(bytes.readableBytes());
             decode(bytes.nioBuffer());
         } catch (BadFrameException broken) {
             refuse(Cut.PROTOCOL_ERROR, broken.reply());
@@ -193,10 +195,18 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
 
     @Override
     public void send(Reply reply, @Nullable CommandSpec command) {
+        write(reply, command, false);
+    }
+
+    @Override
+    public void push(Reply message) {
+        write(message, null, true);
+    }
+
+    private void write(Reply reply, @Nullable CommandSpec command, boolean isPush) {
         if (state == State.FLUSHING || state == State.CLOSED) {
             return;
         }
-        boolean isPush = reply instanceof Reply.Items items && items.shape() == Reply.Shape.PUSH;
         boolean isRead = command != null && command.has(CommandSpec.Flag.READONLY);
         Reply sent = isRead && !replies.hasRoomFor(Reply.weightBytes(reply)) ? NO_ROOM : reply;
         if (!isPush) {
@@ -312,6 +322,8 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
 
     /** After replies have gone to the socket. */
     private void review() {
+        port.statistics().outputBytes().add(replies.sentBytes() - countedBytes);
+        countedBytes = replies.sentBytes();
         for (; owedErrors > 0 && state != State.CLOSED && replies.isWritable(); owedErrors--) {
             encoder.write(UNREAD, false);
             replies.flushSoon();
@@ -335,6 +347,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         connection.setBusy(!session.isIdle()
                 || decoder.heldBytes() + replies.unsentBytes() > 0
                 || session.isSubscribed()
+                || session.isMonitor()
                 || session.queuedCommands() >= 0);
     }
 

@@ -17,6 +17,8 @@ public final class PortStatistics {
     private static final String UNKNOWN = "unknown";
 
     private final LongAdder opened = new LongAdder();
+    private final LongAdder inputBytes = new LongAdder();
+    private final LongAdder outputBytes = new LongAdder();
     private final AtomicInteger open = new AtomicInteger();
     private final Map<String, LongAdder> commands = new ConcurrentHashMap<>();
     private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
@@ -81,5 +83,15 @@ public final class PortStatistics {
 
     public Map<Cut, LongAdder> cuts() {
         return Collections.unmodifiableMap(cuts);
+    }
+
+    /** What clients have sent, without TLS. */
+    public LongAdder inputBytes() {
+        return inputBytes;
+    }
+
+    /** What has gone out to clients, without TLS. */
+    public LongAdder outputBytes() {
+        return outputBytes;
     }
 }

@@ -7,6 +7,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.session.Inbox;
 import io.dotkv.redis.session.Session;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -27,13 +28,16 @@ final class Subscriber {
 
     private final Session session;
     private final Bus bus;
-    private final Inbox inbox;
+    private final Inbox<Delivery> inbox;
     private final Map<Flavor, Map<Bytes, Bus.Listening>> subscriptions = new EnumMap<>(Flavor.class);
+
+    /** A message for one subscription. */
+    private record Delivery(Flavor flavor, Bytes subscribed, Bytes channel, Bytes payload) {}
 
     Subscriber(Session session, Bus bus, ByteBudget inboxes) {
         this.session = session;
         this.bus = bus;
-        this.inbox = new Inbox(session, inboxes, this::receive);
+        this.inbox = new Inbox<>(session, inboxes, all -> all.forEach(this::receive));
         session.onReset(this::reset);
     }
 
@@ -50,7 +54,10 @@ final class Subscriber {
             Bytes name = topic.name();
             if (!own.containsKey(name) && !session.isClosed()) {
                 Bus.Listening listening = bus.subscribe(
-                        topic, (channel, payload) -> inbox.add(new Inbox.Delivery(flavor, name, channel, payload)));
+                        topic,
+                        (channel, payload) -> inbox.add(
+                                new Delivery(flavor, name, channel, payload),
+                                (long) channel.length() + payload.length()));
                 if (listening == null) {
                     added.forEach(each -> end(flavor, each));
                     throw new CommandException(
@@ -110,7 +117,7 @@ final class Subscriber {
     }
 
     /** The roles are those of the moment: they may have changed since the subscription began. */
-    private void receive(Inbox.Delivery message) {
+    private void receive(Delivery message) {
         if (of(message.flavor()).containsKey(message.subscribed())
                 && session.isAuthenticated()
                 && session.context()

@@ -5,6 +5,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.replication.api.RunCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +25,11 @@ final class Dispatcher {
     private final Sessions node;
     private final ArrayDeque<Request> backlog = new ArrayDeque<>();
     private long backlogBytes;
+    private long beganNanos;
+
+    /** For how long the running command had run when it blocked; negative if it has not blocked. */
+    private long workedNanos;
+
     private boolean isBusy;
     private boolean isDispatching;
     private boolean isQuitting;
@@ -53,6 +59,28 @@ final class Dispatcher {
         return !isBusy && backlog.isEmpty();
     }
 
+    boolean isBusy() {
+        return isBusy;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    void blocked() {
+        workedNanos = spentNanos();
+    }
+
+    private void startWork() {
+        isBusy = true;
+        beganNanos = session.nowNanos();
+        workedNanos = -1;
+    }
+
+    private long spentNanos() {
+        return workedNanos >= 0 ? workedNanos : session.nowNanos() - beganNanos;
+    }
+
     void quit() {
         isQuitting = true;
     }
@@ -69,9 +97,11 @@ final class Dispatcher {
         }
         isDispatching = true;
         try {
+            tellIfAnswered();
             while (!isBusy && !backlog.isEmpty() && session.connection().isWritable()) {
                 if (session.caller().follow(node.databases().strictNumber())) {
                     begin(backlog.getFirst());
+                    tellIfAnswered();
                 } else {
                     // What the client has read, watched or queued was meant for other keys.
                     stop();
@@ -84,19 +114,28 @@ final class Dispatcher {
         session.connection().flush();
     }
 
+    private void tellIfAnswered() {
+        ReadListener reads = session.reads();
+        if (reads != null && !isBusy) {
+            reads.answered();
+        }
+    }
+
     private void begin(Request request) {
         CommandSpec command = node.commands().find(request.words().getFirst());
         Queueing queueing = session.queueing();
         Reply.Failed refusal =
                 command == null ? RequestRules.unknown(request) : RequestRules.refusal(session, command, request);
         if (refusal != null) {
+            node.observer().refused(command, refusal);
             answer(queueing == null ? refusal : queueing.refused(command, refusal), command);
         } else if (queueing != null && !Objects.requireNonNull(command).has(CommandSpec.Flag.UNQUEUED)) {
             answer(queueing.add(command, request), command);
         } else if (!beginBatch()) {
             CommandSpec known = Objects.requireNonNull(command);
-            isBusy = true;
-            finish(session.caller().guard(() -> session.run(known, request)), reply -> answer(reply, known));
+            startWork();
+            session.began(Source.CLIENT, known, request);
+            finish(session.caller().guard(() -> session.run(known, request)), reply -> end(reply, known, spentNanos()));
         }
     }
 
@@ -113,15 +152,17 @@ final class Dispatcher {
             }
             commands.add(command);
             specs.add(spec);
+            session.began(Source.CLIENT, spec, request);
             bytes += command.sizeBytes();
         }
         if (commands.isEmpty()) {
             return false;
         }
-        isBusy = true;
+        startWork();
         finish(node.databases().get(session.database()).run(session.caller(), commands), all -> {
+            long shareNanos = spentNanos() / all.size();
             for (int at = 0; at < all.size(); at++) {
-                answer(all.get(at).reply(), specs.get(at));
+                end(all.get(at).reply(), specs.get(at), shareNanos);
             }
         });
         return true;
@@ -154,6 +195,13 @@ final class Dispatcher {
             Errors.defect(defect);
             stop();
             session.connection().close();
+        }
+    }
+
+    private void end(Reply reply, CommandSpec command, long nanos) {
+        if (!isStopped) {
+            session.ended(Source.CLIENT, command, backlog.getFirst(), reply, nanos);
+            answer(reply, command);
         }
     }
 

@@ -13,6 +13,11 @@ public interface ReplyChannel {
      */
     void send(Reply reply, @Nullable CommandSpec command);
 
+    /** Sends a message that answers no request, whatever its type. */
+    default void push(Reply message) {
+        send(message, null);
+    }
+
     /** Ends a run of replies. The {@linkplain Session#backlogBytes backlog} may have shrunk. */
     void flush();
 

@@ -35,6 +35,8 @@ public final class Session {
     private final List<Runnable> resets = new ArrayList<>();
     private @Nullable Queueing queueing;
     private @Nullable Consumer<@Nullable Reply> blocked;
+    private @Nullable ReadListener reads;
+    private boolean isMonitor;
     private int protocol = 2;
     private boolean isSubscribed;
     private boolean isClosed;
@@ -74,7 +76,7 @@ public final class Session {
     /** Sends a message at once, unless the session is closed. It does not flush. */
     public void push(Reply message) {
         if (!isClosed) {
-            connection.send(message, null);
+            connection.push(message);
         }
     }
 
@@ -91,6 +93,22 @@ public final class Session {
             unblock(null);
             reset();
         }
+    }
+
+    /** Closes the connection after what has been sent, without waiting for the running command. */
+    public void disconnect() {
+        connection.close();
+        close();
+    }
+
+    /** Whether the client gets no further messages. */
+    public boolean isEnding() {
+        return dispatcher.isStopped();
+    }
+
+    /** Whether a command has begun, and its reply has not been sent. */
+    public boolean isRunning() {
+        return dispatcher.isBusy();
     }
 
     public boolean isClosed() {
@@ -186,6 +204,41 @@ public final class Session {
         isSubscribed = hasSubscriptions;
     }
 
+    public boolean isMonitor() {
+        return isMonitor;
+    }
+
+    public void monitor(boolean isOn) {
+        isMonitor = isOn;
+    }
+
+    public @Nullable ReadListener reads() {
+        return reads;
+    }
+
+    public void reads(@Nullable ReadListener listener) {
+        reads = listener;
+    }
+
+    /** The monotonic time. Any thread. */
+    public long nowNanos() {
+        return databases().clock().monotonicNanos();
+    }
+
+    /** See {@link CommandObserver#began}. */
+    public void began(CommandObserver.Source source, CommandSpec command, Request request) {
+        ReadListener listener = reads;
+        if (listener != null) {
+            listener.began(source, command, request);
+        }
+        node.observer().began(this, source, command, request);
+    }
+
+    /** See {@link CommandObserver#ended}. */
+    public void ended(CommandObserver.Source source, CommandSpec command, Request request, Reply reply, long nanos) {
+        node.observer().ended(this, source, command, request, reply, nanos);
+    }
+
     public @Nullable Queueing queueing() {
         return queueing;
     }
@@ -202,6 +255,9 @@ public final class Session {
     /** @param unblock ends the wait of the running command; null when it waits no more */
     public void blocked(@Nullable Consumer<@Nullable Reply> unblock) {
         blocked = unblock;
+        if (unblock != null) {
+            dispatcher.blocked();
+        }
     }
 
     public boolean isBlocked() {
@@ -228,10 +284,17 @@ public final class Session {
             return CompletableFuture.completedFuture(refusal);
         }
         CommandSpec known = Objects.requireNonNull(command);
-        return WorkerThread.isCurrent() && !keyspace.isTentative() && !(known.handler() instanceof Handler.Local)
-                ? runInside(keyspace, known, request)
-                : CompletableFuture.completedFuture(request)
-                        .thenComposeAsync(_ -> runInside(keyspace, known, request), scheduler()::execute);
+        began(CommandObserver.Source.SCRIPT, known, request);
+        long beganNanos = nowNanos();
+        CompletionStage<Reply> running =
+                WorkerThread.isCurrent() && !keyspace.isTentative() && !(known.handler() instanceof Handler.Local)
+                        ? runInside(keyspace, known, request)
+                        : CompletableFuture.completedFuture(request)
+                                .thenComposeAsync(_ -> runInside(keyspace, known, request), scheduler()::execute);
+        return running.thenApply(reply -> {
+            ended(CommandObserver.Source.SCRIPT, known, request, reply, nowNanos() - beganNanos);
+            return reply;
+        });
     }
 
     /** Runs a request as a step of a program. An effect of a tentative run replies 0. */

@@ -11,18 +11,24 @@ public final class Sessions {
 
     private final Databases databases;
     private final CommandTable commands;
+    private final CommandObserver observer;
 
     public Sessions(Databases databases) {
-        this(databases, new CommandTable());
+        this(databases, new CommandTable(), CommandObserver.NONE);
     }
 
-    public Sessions(Databases databases, CommandTable commands) {
+    public Sessions(Databases databases, CommandTable commands, CommandObserver observer) {
+        this.observer = observer;
         this.commands = commands;
         this.databases = databases;
     }
 
     public CommandTable commands() {
         return commands;
+    }
+
+    CommandObserver observer() {
+        return observer;
     }
 
     public Databases databases() {

@@ -12,6 +12,7 @@ import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Replies;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -140,17 +141,28 @@ public final class TransactionCommands {
                             .map(each -> each.command().onOneKey(each.request()))
                             .takeWhile(Objects::nonNull)
                             .toList();
+                    rest.subList(0, Math.max(1, commands.size()))
+                            .forEach(each -> session.began(Source.TRANSACTION, each.command(), each.request()));
+                    long beganNanos = session.nowNanos();
                     keyspace.stepsOf(null);
                     CompletionStage<List<Reply>> some = commands.isEmpty()
                             ? runOther.apply(rest.getFirst()).thenApply(List::of)
                             : keyspace.run(commands);
                     return some.thenApplyAsync(
                             more -> {
+                                ended(session, rest, more, session.nowNanos() - beganNanos);
                                 more.forEach(replies::add);
                                 return true;
                             },
                             session.scheduler()::execute);
                 })
                 .thenApply(_ -> Reply.array(replies.list()));
+    }
+
+    private static void ended(Session session, List<Queued> steps, List<Reply> replies, long nanos) {
+        for (int at = 0; at < replies.size(); at++) {
+            Queued step = steps.get(at);
+            session.ended(Source.TRANSACTION, step.command(), step.request(), replies.get(at), nanos / replies.size());
+        }
     }
 }

@@ -175,6 +175,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 64;
     }
 
+    /** Of the heap: the keys that Redis clients track, and their invalidations that wait. */
+    public long trackingBytes() {
+        return heap / 16;
+    }
+
     /** Of the heap: calls and replies of one stream to a storage. */
     public long exchangeBytes() {
         return heap / 32;

@@ -3,10 +3,14 @@ package io.dotkv.storage.replica.store;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.ExpiryListener;
+import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.View;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +51,7 @@ public final class ExpiryNotices {
     }
 
     /** Tells of the keys among so many marks. Returns how many it has read. */
-    public int tell(long wallMillis, int limit, ExpiryListener listener) {
+    public int tell(long wallMillis, int limit, ExpiryListener listener, RowListener changes) {
         long endMillis = ExpiryIndex.dueMillis(wallMillis) + 1;
         int read = 0;
         if (unreadMillis != 0 && unreadMillis < endMillis) {
@@ -59,6 +63,9 @@ public final class ExpiryNotices {
                         return read;
                     }
                     ExpiryIndex.Mark mark = EngineKeys.markOf(marks.key());
+                    if (changes.isListening()) {
+                        tellChange(mark, changes);
+                    }
                     if (!mark.key().isInternal() && hasExpired(mark, wallMillis)) {
                         listener.expired(mark.key().bytes(), false);
                     }
@@ -80,6 +87,14 @@ public final class ExpiryNotices {
         } catch (DamagedRowException e) {
             // The sweep reports it.
             return false;
+        }
+    }
+
+    /** A key also changes when only one of its values or fields expires. */
+    private static void tellChange(ExpiryIndex.Mark mark, RowListener changes) {
+        Key key = Objects.requireNonNullElse(ElementRows.ownerOf(mark.key()), mark.key());
+        if (!key.isInternal()) {
+            changes.changed(List.of(new RowListener.Notice(key.bytes(), false, List.of())));
         }
     }
 }

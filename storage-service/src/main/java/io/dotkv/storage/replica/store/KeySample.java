@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica.store;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.ScanRange;
@@ -9,6 +10,8 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * The number of keys in some partitions; a group of strict keys counts as one. Few keys are counted exactly. Of many, a
@@ -28,12 +31,15 @@ public record KeySample(long keys, long rowsRead) {
 
     /** Reads the disk. */
     public static KeySample of(Engine engine, List<PartitionId> partitions) {
-        KeySample plain = of(engine, partitions, Bytes.EMPTY);
-        KeySample strict = of(engine, partitions, KeySpace.KEYS.prefix());
-        return new KeySample(plain.keys + strict.keys, plain.rowsRead + strict.rowsRead);
+        return Stream.of(Bytes.EMPTY, KeySpace.KEYS.prefix(), DatabaseKeys.PREFIX)
+                .map(prefix -> of(engine, partitions, prefix, (_, _) -> {}))
+                .reduce(
+                        new KeySample(0, 0),
+                        (sum, more) -> new KeySample(sum.keys + more.keys, sum.rowsRead + more.rowsRead));
     }
 
-    private static KeySample of(Engine engine, List<PartitionId> partitions, Bytes prefix) {
+    /** @param sampled is given each row that is read */
+    static KeySample of(Engine engine, List<PartitionId> partitions, Bytes prefix, BiConsumer<Key, byte[]> sampled) {
         long rows = 0;
         long bytes = 0;
         for (int whole = 0; whole < partitions.size(); whole++) {
@@ -48,7 +54,9 @@ public record KeySample(long keys, long rowsRead) {
                                         : rows / shareOfBytes(engine, partitions, prefix, whole, key);
                         return new KeySample(Math.round(keys), MAX_ROWS);
                     }
-                    bytes += key.bytes().length() + finder.encodedRow().length;
+                    byte[] row = finder.encodedRow();
+                    sampled.accept(key, row);
+                    bytes += key.bytes().length() + row.length;
                 }
             } catch (EngineException unreadable) {
                 // The description of a storage is needed most when it is damaged.

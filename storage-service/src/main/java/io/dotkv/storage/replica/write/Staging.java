@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The next batch of a replica: the old and new state of its rows, and new events. One thread. */
@@ -102,6 +103,10 @@ public final class Staging {
 
     public int eventCount() {
         return events.size();
+    }
+
+    void forEachEvent(BiConsumer<Key, Dot> action) {
+        events.forEach(event -> action.accept(event.key, event.dot));
     }
 
     void event(Dot dot, Key key, @Nullable WriteId name) {

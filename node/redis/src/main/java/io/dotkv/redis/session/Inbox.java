@@ -1,8 +1,6 @@
-package io.dotkv.redis.pubsub;
+package io.dotkv.redis.session;
 
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.session.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,52 +11,46 @@ import java.util.function.Consumer;
  *
  * <p>{@link #add} on any thread, the rest on the session's scheduler.
  */
-final class Inbox {
+public final class Inbox<T> {
 
     /** So much may always wait, and one message more. */
     private static final long SMALL_BYTES = 64 << 10;
 
     private final Session session;
     private final ByteBudget room;
-    private final Consumer<Delivery> receiver;
-    private List<Delivery> waiting = new ArrayList<>();
+    private final Consumer<List<T>> receiver;
+    private List<T> waiting = new ArrayList<>();
     private long waitingBytes;
     private boolean hasOverflowed;
     private int holds;
 
-    /** A message for one subscription. */
-    record Delivery(Flavor flavor, Bytes subscribed, Bytes channel, Bytes payload) {}
-
-    Inbox(Session session, ByteBudget room, Consumer<Delivery> receiver) {
+    public Inbox(Session session, ByteBudget room, Consumer<List<T>> receiver) {
         this.session = session;
         this.room = room;
         this.receiver = receiver;
     }
 
-    synchronized void add(Delivery delivery) {
+    public synchronized void add(T delivery, long sizeBytes) {
         if (hasOverflowed) {
             return;
         }
         if (waitingBytes > SMALL_BYTES && room.isExceeded()) {
             hasOverflowed = true;
             var _ = take();
-            session.scheduler().execute(() -> {
-                session.connection().close();
-                session.close();
-            });
+            session.scheduler().execute(session::disconnect);
             return;
         }
         if (waiting.isEmpty()) {
             session.scheduler().execute(this::deliverUnlessHeld);
         }
-        long bytes = 64L + delivery.channel.length() + delivery.payload.length();
+        long bytes = 64L + sizeBytes;
         waiting.add(delivery);
         waitingBytes += bytes;
         room.add(bytes);
     }
 
-    private synchronized List<Delivery> take() {
-        List<Delivery> taken = waiting;
+    private synchronized List<T> take() {
+        List<T> taken = waiting;
         waiting = new ArrayList<>();
         room.release(waitingBytes);
         waitingBytes = 0;
@@ -66,11 +58,11 @@ final class Inbox {
     }
 
     /** Keeps messages back until {@link #release}, so that a reply can go first. */
-    void hold() {
+    public void hold() {
         holds++;
     }
 
-    void release() {
+    public void release() {
         holds--;
         deliverUnlessHeld();
     }
@@ -82,10 +74,10 @@ final class Inbox {
     }
 
     /** Passes on what waits. */
-    void deliver() {
-        List<Delivery> taken = take();
+    public void deliver() {
+        List<T> taken = take();
         if (!taken.isEmpty()) {
-            taken.forEach(receiver);
+            receiver.accept(taken);
             session.connection().flush();
         }
     }

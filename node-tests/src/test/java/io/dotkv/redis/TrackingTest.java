@@ -1,0 +1,137 @@
+package io.dotkv.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.testkit.Until;
+import io.dotkv.launcher.RespClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client of one node keeps copies of keys that a client of another node changes. */
+@Tag("integration")
+final class TrackingTest {
+
+    private final RedisNodes nodes = RedisNodes.shared();
+    private final RespClient client = nodes.client(0);
+    private final RespClient other = nodes.client(1);
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+        other.close();
+    }
+
+    private final List<String> invalidated = new ArrayList<>();
+
+    /** Returns the reply, and notes the invalidations before it. */
+    private String call(String command) {
+        client.send((Object[]) command.split(" ", -1));
+        String next = String.valueOf(client.read());
+        for (; next.startsWith("[invalidate"); next = String.valueOf(client.read())) {
+            invalidated.add(next);
+        }
+        return next;
+    }
+
+    private void track(int database, String options) {
+        other.call("SELECT", database);
+        call("SELECT " + database);
+        call("HELLO 3");
+        assertThat(call("CLIENT TRACKING " + options)).isEqualTo("OK");
+    }
+
+    private void await(String key) {
+        String last;
+        do {
+            last = String.valueOf(client.read());
+            invalidated.add(last);
+        } while (!last.contains(key) && !last.contains("null"));
+    }
+
+    /** The client reads again only after an invalidation, so a missing one would leave it waiting. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aCopyFollowsConcurrentWritesADeletionAndAnExpiry(int database) {
+        track(database, "ON");
+        for (int round = 1; round <= 40; round++) {
+            other.send("INCR", "{t}copied");
+            follow(Integer.toString(round));
+            other.read();
+        }
+        other.call("DEL", "{t}copied");
+        await("{t}copied");
+        follow("null");
+        other.call("SET", "{t}copied", 1, "PX", 100);
+        follow("null");
+    }
+
+    private void follow(String value) {
+        while (!call("GET {t}copied").equals(value)) {
+            await("{t}copied");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void noReplicaTellsAClientOfItsOwnWrite(int database) {
+        String prefix = "{loop" + database + "}";
+        track(database, "ON BCAST NOLOOP PREFIX " + prefix);
+        call("HSET " + prefix + "own a 1 b 2");
+        other.call("SET", "unrelated", 1);
+        other.call("SET", "unrelated", 2);
+        call("PING");
+        assertThat(invalidated).noneMatch(message -> message.contains("own") || message.contains("unrelated"));
+
+        other.call("HSET", prefix + "own", "a", 2);
+        await(prefix + "own");
+    }
+
+    @Test
+    void aBlockedClientHearsOfALargeCollection() {
+        other.call(Stream.concat(
+                        Stream.of("SADD", "tracked-set"),
+                        IntStream.range(0, 200).boxed())
+                .toArray());
+        track(0, "ON");
+        call("SCARD tracked-set");
+        client.send("BLPOP", "tracked-nothing", 0);
+
+        other.call("SREM", "tracked-set", 7);
+
+        await("tracked-set");
+    }
+
+    @Test
+    void whenANodeEndsTrackingConnectionsAreClosedAndSentinelClientsSwitch() throws IOException {
+        try (RedisNodes two = RedisNodes.start(2);
+                RespClient tracking = two.client(0);
+                RespClient target = two.client(0);
+                RespClient sentinel = two.client(0)) {
+            Until.isTrue(
+                    Duration.ofMinutes(1),
+                    "the nodes know each other",
+                    () -> sentinel.text("SENTINEL", "MASTER", "shop").contains("num-other-sentinels, 1")
+                            && tracking.text("CLIENT", "TRACKING", "ON", "REDIRECT", target.text("CLIENT", "ID"))
+                                    .equals("OK"));
+            sentinel.call("SUBSCRIBE", "+switch-master");
+
+            two.node(1).close();
+
+            assertThat(tracking.rest()).isEmpty();
+            assertThat(target.rest()).isEmpty();
+            assertThat(sentinel.read())
+                    .asString()
+                    .contains("shop ")
+                    .endsWith(" 127.0.0.1 " + two.node(0).redisPort() + "]");
+        }
+    }
+}

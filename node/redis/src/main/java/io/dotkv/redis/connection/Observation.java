@@ -1,0 +1,131 @@
+package io.dotkv.redis.connection;
+
+import io.dotkv.bus.Bus;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.monitor.CommandStatistics;
+import io.dotkv.redis.monitor.LatencySpikes;
+import io.dotkv.redis.monitor.Monitors;
+import io.dotkv.redis.monitor.SlowCommands;
+import io.dotkv.redis.session.CommandObserver;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.tracking.Invalidations;
+import io.dotkv.redis.tracking.TrackingTable;
+import io.dotkv.server.limits.MemoryPlan;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the commands of a node's Redis port to all that count, log or show them. Any thread. */
+public final class Observation implements CommandObserver {
+
+    /** As in Redis, monitors do not see what administrators do. */
+    private static final Set<String> UNSHOWN = Set.of("monitor", "config", "slowlog", "latency");
+
+    final CommandStatistics statistics = new CommandStatistics();
+    final SlowCommands slow = new SlowCommands();
+    final LatencySpikes spikes = new LatencySpikes();
+    final Monitors monitors;
+    final TrackingTable tracking;
+    private final Invalidations invalidations;
+    private volatile @Nullable ClusterView view;
+
+    public Observation(Bus bus, MemoryPlan memory) {
+        this.monitors = new Monitors(bus, new ByteBudget(memory.inboxBytes()));
+        this.tracking = new TrackingTable(bus, memory.trackingBytes());
+        this.invalidations = new Invalidations(bus);
+    }
+
+    /**
+     * Takes note of the cluster. A replica that gives its partition away may never get a write that it still lacked
+     * when a client read from it, so each new layout invalidates all copies.
+     */
+    public void follow(ClusterView newest) {
+        ClusterView former = view;
+        view = newest;
+        if (hasSplitMember()) {
+            tracking.lost();
+        } else if (former != null
+                && !former.agreement()
+                        .map(agreed -> agreed.state().layout())
+                        .equals(newest.agreement().map(agreed -> agreed.state().layout()))) {
+            tracking.invalidateAll();
+        }
+    }
+
+    /** A storage in a process of its own has no bus, so nobody hears of its changes. */
+    boolean hasSplitMember() {
+        ClusterView now = view;
+        return now != null
+                && now.members().stream()
+                        .filter(Member::isLive)
+                        .map(Member::addresses)
+                        .anyMatch(
+                                at -> at.storage().isPresent() && !at.storage().equals(at.replication()));
+    }
+
+    List<ConfigParameter> parameters() {
+        return List.of(
+                new NumberParameter(
+                        "slowlog-log-slower-than", -1, Long.MAX_VALUE, slow::thresholdMicros, slow::setThresholdMicros),
+                new NumberParameter(
+                        "slowlog-max-len", 0, SlowCommands.MAX_ENTRIES, slow::maxEntries, slow::setMaxEntries),
+                new NumberParameter(
+                        "latency-monitor-threshold",
+                        0,
+                        Long.MAX_VALUE,
+                        spikes::thresholdMillis,
+                        spikes::setThresholdMillis),
+                new NumberParameter(
+                        "tracking-table-max-keys", 0, Long.MAX_VALUE, tracking::maxKeys, tracking::setMaxKeys));
+    }
+
+    @Override
+    public void began(Session session, Source source, CommandSpec command, Request request) {
+        if (monitors.areAny() && isShownAtOnce(command)) {
+            show(session, source, command, request);
+        }
+    }
+
+    @Override
+    public void ended(Session session, Source source, CommandSpec command, Request request, Reply reply, long nanos) {
+        statistics.ended(command, request, reply, nanos);
+        if (slow.isSlow(nanos / 1_000)) {
+            slow.add(Subcommands.clientOf(session), command, request, nanos / 1_000);
+        }
+        if (spikes.isSpike(nanos / 1_000_000)) {
+            spikes.add(Instant.now().getEpochSecond(), nanos / 1_000_000);
+        }
+        if (monitors.areAny() && !isShownAtOnce(command)) {
+            show(session, source, command, request);
+        }
+        if (invalidations.isListening() && command.name().startsWith("flush") && reply.equals(Reply.OK)) {
+            invalidations.everything();
+        }
+    }
+
+    @Override
+    public void refused(@Nullable CommandSpec command, Reply.Failed refusal) {
+        statistics.refused(command, refusal);
+    }
+
+    /** A script stands before its commands, and a blocking command may never end. */
+    private static boolean isShownAtOnce(CommandSpec command) {
+        return command.has(Flag.SCRIPT) || command.has(Flag.BLOCKING);
+    }
+
+    private void show(Session session, Source source, CommandSpec command, Request request) {
+        if (!UNSHOWN.contains(command.name())) {
+            String client = source == Source.SCRIPT
+                    ? "lua"
+                    : Subcommands.clientOf(session).login().peer();
+            monitors.show(Instant.now(), session.database(), client, command, request);
+        }
+    }
+}
