@@ -79,8 +79,8 @@ final class ReplyComparison {
         Reply expected = switch (verb) {
             case "sscan", "hscan", "zscan" -> wholeScan(this::reference, words);
             case "spop", "srandmember", "hrandfield", "zrandmember" -> sameChoice(words, actual);
-            case "ttl", "expiretime" -> sameTime(reference(words), actual, 1);
-            case "pttl", "pexpiretime" -> sameTime(reference(words), actual, 1_000);
+            case "ttl", "expiretime", "httl", "hexpiretime" -> sameTime(reference(words), actual, 1);
+            case "pttl", "pexpiretime", "hpttl", "hpexpiretime" -> sameTime(reference(words), actual, 1_000);
             default -> reference(words);
         };
         String wanted = textOf(verb, StreamFigures.evened(verb, expected));
@@ -104,6 +104,12 @@ final class ReplyComparison {
 
     /** A time that was counted from now may differ by how long the test takes. */
     private Reply sameTime(Reply expected, Reply actual, long perSecond) {
+        List<Reply> times = itemsOf(expected);
+        if (!times.isEmpty() && times.size() == itemsOf(actual).size()) {
+            return Reply.array(IntStream.range(0, times.size())
+                    .mapToObj(at -> sameTime(times.get(at), itemsOf(actual).get(at), perSecond))
+                    .toList());
+        }
         if (expected instanceof Reply.Int(long wanted)
                 && actual instanceof Reply.Int(long got)
                 && wanted > 0

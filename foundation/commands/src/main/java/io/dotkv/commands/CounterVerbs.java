@@ -74,7 +74,9 @@ final class CounterVerbs {
         long number =
                 old == null ? 0 : Argument.integer(old.value(), Long.MIN_VALUE, "ERR hash value is not an integer");
         long result = sum(number, amount);
-        hash.add(Element.field(words.getFirst(), Argument.of(result)), BigDecimal.valueOf(amount));
+        hash.add(
+                Element.field(words.getFirst(), Argument.of(result)).expiring(FieldExpiryVerbs.expiryOf(old)),
+                BigDecimal.valueOf(amount));
         return Reply.of(result);
     }
 
@@ -86,7 +88,7 @@ final class CounterVerbs {
         LongDouble number =
                 old == null ? LongDouble.ZERO : LongDouble.parse(old.value(), "ERR hash value is not a float");
         Bytes result = number.plus(amount);
-        Element field = Element.field(words.getFirst(), result).expiring(old == null ? 0 : old.expiresMillis());
+        Element field = Element.field(words.getFirst(), result).expiring(FieldExpiryVerbs.expiryOf(old));
         BigDecimal added = Decimals.difference(old == null ? null : old.value(), result);
         if (added == null) {
             hash.put(field);

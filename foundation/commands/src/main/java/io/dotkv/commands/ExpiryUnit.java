@@ -35,6 +35,15 @@ enum ExpiryUnit {
         return millisOf(amount, nowMillis, verb);
     }
 
+    /** The same for an amount that may also be 0. */
+    long millisOfCount(Bytes word, long nowMillis, String verb) {
+        long amount = Argument.integer(word);
+        if (amount < 0) {
+            throw invalid(verb);
+        }
+        return millisOf(amount, nowMillis, verb);
+    }
+
     /** A time as the nearest amount of this unit. */
     long amountOf(long millis, long nowMillis) {
         long exact = isRelative ? Math.max(0, millis - nowMillis) : millis;

@@ -98,9 +98,7 @@ final class HashVerbs {
         if (!Argument.option(words.get(0)).equals("fields")) {
             throw CommandException.syntax();
         }
-        CommandException.unless(
-                Argument.integer(words.get(1)) == words.size() - 2,
-                "ERR numfields should be greater than 0 and match the provided number of fields");
+        CommandException.unless(Argument.integer(words.get(1)) == words.size() - 2, FieldList.WRONG_COUNT);
         return values(words.subList(2, words.size()), slot, true);
     }
 

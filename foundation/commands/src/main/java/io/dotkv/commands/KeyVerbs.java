@@ -34,7 +34,7 @@ public final class KeyVerbs {
             expiry("pexpiretime", ExpiryUnit.PXAT),
             writer("persist", 2, CHANGES, GENERIC.event("persist"), (_, slot) -> Reply.of(slot.persist())));
 
-    private enum ExpireIf {
+    enum ExpireIf {
         NX,
         XX,
         GT,
@@ -84,7 +84,7 @@ public final class KeyVerbs {
         return List.of(executed.hasDeleted() ? KeyEvent.EXPIRED : KeyEvent.EXPIRE);
     }
 
-    private static EnumSet<ExpireIf> conditions(List<Bytes> words) {
+    static EnumSet<ExpireIf> conditions(List<Bytes> words) {
         EnumSet<ExpireIf> all = EnumSet.noneOf(ExpireIf.class);
         for (Bytes word : words) {
             all.add(

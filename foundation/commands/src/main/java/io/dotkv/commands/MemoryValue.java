@@ -27,6 +27,10 @@ public final class MemoryValue implements KeyState {
     private @Nullable Kind kind;
     private Bytes string = Bytes.EMPTY;
     private long expiresMillis;
+
+    /** No field of a hash expires before this time. */
+    private long fieldsDueMillis = Long.MAX_VALUE;
+
     private final Bytes firstVersion;
     private long changes;
     private final LinkedHashMap<Bytes, Element> byName = new LinkedHashMap<>();
@@ -49,13 +53,14 @@ public final class MemoryValue implements KeyState {
     /**
      * The key that holds {@linkplain #encode these bytes}. Any bytes that are no encoded collection are a string.
      *
-     * @param expiresMillis 0 for never
+     * @param expiresMillis its {@link #endMillis}
      * @param version what {@link #version} returns until it is changed
      */
     public static MemoryValue decode(Bytes stored, long expiresMillis, Bytes version) {
         MemoryValue value = new MemoryValue(version);
-        value.apply(ValueFormat.read(stored));
-        value.expiresMillis = expiresMillis;
+        Edit edit = ValueFormat.read(stored);
+        value.apply(edit);
+        value.expiresMillis = edit.expiry().orElse(expiresMillis);
         value.changes = 0;
         return value;
     }
@@ -63,6 +68,26 @@ public final class MemoryValue implements KeyState {
     /** What it holds, without the expiry: a string as it is, a collection as one value. Null if it is absent. */
     public @Nullable Bytes encode() {
         return kind == null ? null : ValueFormat.write(kind, this);
+    }
+
+    boolean hasExpiringFields() {
+        return fieldsDueMillis != Long.MAX_VALUE
+                && byName.sequencedValues().stream().anyMatch(field -> field.expiresMillis() != 0);
+    }
+
+    /** When nothing is left, because the key or the last field of its hash expires; 0 for never. */
+    public long endMillis() {
+        if (fieldsDueMillis == Long.MAX_VALUE) {
+            return expiresMillis;
+        }
+        long last = 0;
+        for (Element field : byName.sequencedValues()) {
+            if (field.expiresMillis() == 0) {
+                return expiresMillis;
+            }
+            last = Math.max(last, field.expiresMillis());
+        }
+        return expiresMillis == 0 ? last : Math.min(last, expiresMillis);
     }
 
     /** Whether a command or its expiry has changed it since it was made. */
@@ -76,9 +101,28 @@ public final class MemoryValue implements KeyState {
             clear();
             changes++;
         }
+        if (fieldsDueMillis <= nowMillis) {
+            expireFields(nowMillis);
+        }
         Edit edit = new Edit();
         Reply reply = command.run(new Slot(this, edit, nowMillis, id, maxValueBytes));
         return new Executed(reply, reply instanceof Reply.Failed ? Executed.Effect.NONE : apply(edit), 0);
+    }
+
+    /** This counts as no change, because a user who may only read could not store it. */
+    private void expireFields(long nowMillis) {
+        Edit due = new Edit();
+        fieldsDueMillis = Long.MAX_VALUE;
+        for (Element field : byName.sequencedValues()) {
+            if (field.expiresMillis() > nowMillis) {
+                fieldsDueMillis = Math.min(fieldsDueMillis, field.expiresMillis());
+            } else if (field.expiresMillis() != 0) {
+                due.remove(Kind.HASH, field.name());
+            }
+        }
+        long before = changes;
+        apply(due);
+        changes = before;
     }
 
     public Executed.Effect apply(Edit edit) {
@@ -107,6 +151,7 @@ public final class MemoryValue implements KeyState {
         kind = null;
         string = Bytes.EMPTY;
         expiresMillis = 0;
+        fieldsDueMillis = Long.MAX_VALUE;
         byName.clear();
         byOrder = null;
         byDigest = null;
@@ -114,6 +159,9 @@ public final class MemoryValue implements KeyState {
 
     private void replace(Bytes name, @Nullable Element element) {
         Element old = element == null ? byName.remove(name) : byName.put(name, element);
+        if (kind == Kind.HASH && element != null && element.expiresMillis() != 0) {
+            fieldsDueMillis = Math.min(fieldsDueMillis, element.expiresMillis());
+        }
         if (byOrder != null && old != null) {
             byOrder.remove(old.order());
         }

@@ -126,6 +126,12 @@ final class SlotElements {
         return element;
     }
 
+    /** Gives a field of a hash another expiry, or none for 0. */
+    void expire(Element field, long millis) {
+        changes.take(field.sizeBytes());
+        slot.edit().expire(field.expiring(millis));
+    }
+
     void remove(Element element) {
         changes.take(element.name().length());
         slot.edit().remove(kind, element.name());

@@ -11,6 +11,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.kernel.collections.StreamRecords;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The internal verbs that read and write a key of any kind in parts. A kind is the name of a {@link Kind}. An element
- * is three words: name, rank and value. A string is one element with only a value.
+ * is three words: name, rank and value. A string is one element with only a value. The rank of a field is its expiry.
  *
  * <pre>
  * .describe [KIND [ALONE]]                 kind or nil, size or length, expiry. ALONE refuses a key of several kinds
@@ -204,7 +205,7 @@ final class TransferVerbs {
             slot.putString(triples.get(2));
             return Reply.of(triples.get(2).length());
         }
-        return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot.id()));
+        return Reply.of(write(kind, triples, new SlotElements(slot, kind, extendsOld), slot));
     }
 
     /** A large value is written in parts. Only the first part, which replaces the key, has an event. */
@@ -216,23 +217,36 @@ final class TransferVerbs {
     }
 
     /** Returns the new size. */
-    private static long write(Kind kind, List<Bytes> triples, SlotElements elements, CommandId id) {
+    private static long write(Kind kind, List<Bytes> triples, SlotElements elements, Slot slot) {
         Element tail = kind.order() == Kind.Order.POSITION ? elements.end(true) : null;
         long size = elements.size();
         for (int index = 0; index < triples.size() / 3; index++) {
             Bytes name = triples.get(3 * index);
             Bytes value = triples.get(3 * index + 2);
+            long millis = kind == Kind.HASH ? expiryOf(triples.get(3 * index + 1)) : 0;
+            if (millis != 0 && millis <= slot.nowMillis()) {
+                continue;
+            }
             size += kind.order() == Kind.Order.POSITION || elements.get(name) == null ? 1 : 0;
             elements.put(
                     switch (kind.order()) {
-                        case NONE -> kind.hasValues() ? Element.field(name, value) : Element.member(name);
+                        case NONE ->
+                            kind.hasValues() ? Element.field(name, value).expiring(millis) : Element.member(name);
                         case SCORE -> Element.scored(name, scoreOf(triples.get(3 * index + 1)));
                         case GIVEN -> checkedRecord(new Element(name, triples.get(3 * index + 1), value));
                         case POSITION ->
-                            new Element(ListPositions.name(id, index), ListPositions.beyond(tail, index + 1L), value);
+                            new Element(
+                                    ListPositions.name(slot.id(), index),
+                                    ListPositions.beyond(tail, index + 1L),
+                                    value);
                     });
         }
         return size;
+    }
+
+    private static long expiryOf(Bytes rank) {
+        CommandException.unless(rank.isEmpty() || rank.length() == Long.BYTES, "ERR the expiry of a field has 8 bytes");
+        return rank.isEmpty() ? 0 : ByteBuffer.wrap(rank.array()).getLong();
     }
 
     private static Element checkedRecord(Element record) {

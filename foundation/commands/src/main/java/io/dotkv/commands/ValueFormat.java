@@ -3,7 +3,6 @@ package io.dotkv.commands;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Element;
-import io.dotkv.kernel.collections.KeyState;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
@@ -11,6 +10,7 @@ import io.dotkv.kernel.collections.StreamRecords;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /**
  * A {@link MemoryValue} as one stored value. A string is itself, unless it begins with the mark.
@@ -20,32 +20,46 @@ import java.nio.ByteBuffer;
  * string        mark, 't', the bytes
  * set           mark, 's', a name for each element
  * hash          mark, 'h', a name and a value for each
+ *               mark, 'H', the key's expiry, and a name, a rank and a value for each, if a field expires
  * sorted set    mark, 'z', a name and a rank for each
  * list          mark, 'l', a value for each, in order
  * stream        mark, 'x', a name, a rank and a value for each record
  * </pre>
  *
- * Each name, rank and value follows its length, which has seven bits in a byte, the low ones first.
+ * Each name, rank and value follows its length, which has seven bits in a byte, the low ones first. The key's expiry
+ * has 8 bytes if the stored value ends with its last field. Otherwise it has none, and is that of the stored value.
  */
 final class ValueFormat {
 
     private static final Bytes MARK = Bytes.wrap(new byte[] {(byte) 0xff, 'D', 'K', 'V', 0, 1});
 
+    private static final char EXPIRING_HASH = 'H';
+
     private ValueFormat() {}
 
-    static Bytes write(Kind kind, KeyState state) {
+    static Bytes write(Kind kind, MemoryValue state) {
         if (kind == Kind.STRING && !state.string().startsWith(MARK)) {
             return state.string();
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(MARK.array());
-        out.write(kind.letter());
+        boolean hasExpiries = state.hasExpiringFields();
+        out.write(hasExpiries ? EXPIRING_HASH : kind.letter());
+        if (hasExpiries) {
+            writePart(
+                    out,
+                    state.endMillis() == state.expiresMillis()
+                            ? Bytes.EMPTY
+                            : Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
+                                    .putLong(state.expiresMillis())
+                                    .array()));
+        }
         out.writeBytes(state.string().array());
         state.walk(kind, Range.ALL, false, 0).forEachRemaining(element -> {
             if (kind.order() != Kind.Order.POSITION) {
                 writePart(out, element.name());
             }
-            if (kind.hasScores() || kind.order() == Kind.Order.GIVEN) {
+            if (hasExpiries || kind.hasScores() || kind.order() == Kind.Order.GIVEN) {
                 writePart(out, element.rank());
             }
             if (kind.hasValues()) {
@@ -70,6 +84,9 @@ final class ValueFormat {
             ByteBuffer in = ByteBuffer.wrap(stored.array()).position(MARK.length());
             byte letter = in.get();
             try {
+                if (letter == EXPIRING_HASH) {
+                    return readExpiringHash(in);
+                }
                 for (Kind kind : Kind.values()) {
                     if (kind.letter() == letter) {
                         return read(kind, in);
@@ -94,6 +111,24 @@ final class ValueFormat {
             }
         }
         return edit;
+    }
+
+    private static Edit readExpiringHash(ByteBuffer in) {
+        Edit edit = new Edit();
+        readTime(in).ifPresent(edit::expireAt);
+        do {
+            Bytes name = readPart(in);
+            long millis = readTime(in).orElse(0);
+            edit.put(Kind.HASH, Element.field(name, readPart(in)).expiring(millis));
+        } while (in.hasRemaining());
+        return edit;
+    }
+
+    private static OptionalLong readTime(ByteBuffer in) {
+        Bytes part = readPart(in);
+        return part.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(ByteBuffer.wrap(part.array()).getLong());
     }
 
     private static Element readElement(Kind kind, int index, ByteBuffer in) {

@@ -83,6 +83,7 @@ public final class Verbs {
                 .flatMap(List::stream)
                 .forEach(verb -> BY_NAME.put(verb.name(), verb));
         // A new family goes here, with NEW.addAll.
+        NEW.addAll(FieldExpiryVerbs.ALL);
         Stream.of(BitVerbs.ALL, HyperLogLogVerbs.ALL, GeoVerbs.ALL).forEach(NEW::addAll);
         Stream.of(StreamVerbs.ALL, StreamGroupVerbs.ALL, StreamPendingVerbs.ALL, StreamInfoVerbs.ALL)
                 .forEach(NEW::addAll);

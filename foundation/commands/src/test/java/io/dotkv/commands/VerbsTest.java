@@ -74,7 +74,7 @@ class VerbsTest {
         TestedKey copy = new TestedKey(
                 stored == null
                         ? new MemoryValue()
-                        : MemoryValue.decode(stored, key.value.expiresMillis(), Bytes.utf8("v")));
+                        : MemoryValue.decode(stored, key.value.endMillis(), Bytes.utf8("v")));
         Executed done = key.execute(command);
         if (!command.readsOldValue()) {
             TestedKey absent = new TestedKey();

@@ -30,7 +30,9 @@ import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,11 +144,15 @@ public final class CommandRunner {
     /** Other replicas free an expired value after the grace period, and a renewal of it would then be lost. */
     private static boolean renewsTooLate(Edit edit, StoredKey state, Attempt attempt) {
         long safeMillis = attempt.wallMillis - ExpiryIndex.GRACE_MILLIS / 2;
-        return attempt.nowMillis < safeMillis
-                && edit.expiry().isPresent()
-                && !edit.clears()
-                && state.expiresMillis() != 0
-                && state.expiresMillis() < safeMillis;
+        if (attempt.nowMillis >= safeMillis || edit.clears()) {
+            return false;
+        }
+        LongStream ofFields = edit.elements().sequencedEntrySet().stream()
+                .filter(each -> each.getValue() instanceof Edit.Expire)
+                .mapToLong(each -> Objects.requireNonNull(state.element(Kind.HASH, each.getKey()))
+                        .expiresMillis());
+        LongStream ofKey = edit.expiry().stream().map(_ -> state.expiresMillis());
+        return LongStream.concat(ofKey, ofFields).anyMatch(millis -> millis != 0 && millis < safeMillis);
     }
 
     /** A verb stages nothing. So its defect ends the command, and not the shard. */
@@ -240,7 +246,8 @@ public final class CommandRunner {
 
         Execution stage(Reply reply) {
             boolean adds = edit.string() != null
-                    || edit.elements().sequencedValues().stream().anyMatch(each -> !(each instanceof Edit.Remove));
+                    || edit.elements().sequencedValues().stream()
+                            .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
             if (adds && !attempt.mayAdd) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, Refusal.Cause.STORAGE_FULL, Room.FULL);
             }
@@ -260,11 +267,17 @@ public final class CommandRunner {
 
         private boolean isGone() {
             for (Leaf leaf : ports.row(key).liveAt(attempt.nowMillis).leaves()) {
-                if (ElementLeaves.kindOf(leaf) != null || LargeCollections.headOf(leaf) != null) {
+                Kind headed = LargeCollections.headOf(leaf);
+                if (ElementLeaves.kindOf(leaf) != null || (headed != null && !hasOnlyExpired(headed))) {
                     return false;
                 }
             }
             return true;
+        }
+
+        private boolean hasOnlyExpired(Kind kind) {
+            ElementIndex index = ports.indexes().of(new ElementRows(key, kind));
+            return index.isCounted() && index.size() > 0 && index.isEmptyAt(attempt.nowMillis);
         }
 
         /** The short path of a string that replaces a plain row. Null if the edit is none. */

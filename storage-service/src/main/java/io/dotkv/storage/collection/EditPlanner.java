@@ -106,7 +106,7 @@ final class EditPlanner {
         boolean wasLarge = !edit.clears() && state.collection(kind).isLarge();
         boolean spills = ElementPlace.spills(wasLarge, sizeIfInline(leaves, inline), INLINE_LIMIT) || needsRows(kind);
         if (spills && !wasLarge) {
-            require(Feature.LARGE_COLLECTIONS);
+            require(kind == Kind.STREAM ? Feature.REDIS_FAMILIES : Feature.LARGE_COLLECTIONS);
         }
         if (spills) {
             write.expire(kind, expiresMillis);

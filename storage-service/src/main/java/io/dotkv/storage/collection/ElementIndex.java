@@ -89,6 +89,25 @@ final class ElementIndex {
         return header.size;
     }
 
+    /** The size without the fields that have expired, whose rows stay until they are swept. */
+    long sizeAt(long millis) {
+        return header.expiring == 0 ? header.size : header.size - order.rankOf(engine, FieldExpiry.boundAt(millis));
+    }
+
+    /** Whether that size is 0. The cost does not depend on how many fields have expired. */
+    boolean isEmptyAt(long millis) {
+        if (header.size == 0 || header.size > header.expiring) {
+            return header.size == 0;
+        }
+        Range live = new Range(FieldExpiry.boundAt(millis), null);
+        try (Overlay.Walk walk = walkOrder(live, true)) {
+            if (walk.hasNext()) {
+                order.foundFirst(live, true, walk.peek());
+            }
+            return !walk.hasNext();
+        }
+    }
+
     /** How many records of a stream are entries. */
     long entries() {
         return header.entries;
@@ -169,7 +188,7 @@ final class ElementIndex {
             rows.put(places.row(key), STAGED);
         }
         Bytes digest = keys.digestIn(key);
-        if (before == null) {
+        if (before == null || (!header.hasSubtotals && FieldExpiry.millisOf(keys.kind(), undeleted(after)) != 0)) {
             recount();
         } else if (!before.hasLeavesOf(after)
                 && (header.countedUpTo == null || digest.compareTo(header.countedUpTo) <= 0)) {
@@ -203,7 +222,9 @@ final class ElementIndex {
     }
 
     private void forgetElements() {
-        if (keys.kind().isOrdered() && (header.size > 0 || !isCounted())) {
+        boolean mayHaveOrder = keys.kind().isOrdered() || keys.kind() == Kind.HASH;
+        long ordered = keys.kind().isOrdered() ? header.size : header.expiring;
+        if (ordered > 0 || (mayHaveOrder && !isCounted())) {
             order.wipe();
         }
         if ((hasDigests() && header.size > 0) || !isCounted()) {
@@ -247,8 +268,9 @@ final class ElementIndex {
                 digests.remove(digest);
             }
         }
-        if (keys.kind().isOrdered() && !leaves.isEmpty()) {
-            Bytes place = ElementLeaves.element(keys.kind(), leaves).order();
+        Bytes place = leaves.isEmpty() ? null : orderOf(digest, leaves);
+        if (place != null) {
+            header.expiring += keys.kind() == Kind.HASH ? sign : 0;
             header.entries += keys.kind() == Kind.STREAM && StreamRecords.ENTRIES.contains(place) ? sign : 0;
             if (sign > 0) {
                 order.add(place, digest);
@@ -264,6 +286,15 @@ final class ElementIndex {
             boolean isPassed = header.sweptUpTo == null || digest.compareTo(header.sweptUpTo) <= 0;
             header.sweptUpTo = isPassed && leaves.size() < row.leaves().size() ? Bytes.EMPTY : header.sweptUpTo;
         }
+    }
+
+    /** Where the order lists the element with these leaves; null if it does not. */
+    private @Nullable Bytes orderOf(Bytes digest, List<Leaf> leaves) {
+        if (keys.kind().isOrdered()) {
+            return ElementLeaves.element(keys.kind(), leaves).order();
+        }
+        long millis = header.hasSubtotals ? FieldExpiry.millisOf(keys.kind(), leaves) : 0;
+        return millis == 0 ? null : FieldExpiry.orderOf(millis, digest);
     }
 
     /** The element rows from a digest on. Some of those without leaves may be among them. */

@@ -35,6 +35,7 @@ final class LargeCollection implements AutoCloseable {
     private final List<Overlay.Walk> walks = new ArrayList<>(0);
     private final Map<Key, Row> known = new HashMap<>();
     private long knownBytes;
+    private @Nullable Boolean isEmpty;
 
     /** An element that is read only when it is asked for, with its place in a walk. */
     record Found(Bytes place, Supplier<Element> element) {}
@@ -48,6 +49,17 @@ final class LargeCollection implements AutoCloseable {
 
     ElementIndex index() {
         return index;
+    }
+
+    long size() {
+        return index.sizeAt(nowMillis);
+    }
+
+    boolean isEmpty() {
+        if (isEmpty == null) {
+            isEmpty = index.isEmptyAt(nowMillis);
+        }
+        return isEmpty;
     }
 
     /** The live leaves in the row of an element. */
@@ -91,7 +103,7 @@ final class LargeCollection implements AutoCloseable {
                             isListed ? index.listedIn(entry) : index.keys().digestIn(ElementIndex.keyOf(entry));
                     List<Leaf> leaves = live(isListed ? ports.row(index.rowKey(digest)) : rowOf(entry));
                     if (!leaves.isEmpty() && !hidden.contains(digest)) {
-                        return new Found(digest, () -> ElementLeaves.element(kind, leaves));
+                        return new Found(digest, () -> FieldExpiry.elementOfRow(kind, leaves));
                     }
                 }
                 return endOfData();

@@ -9,7 +9,10 @@ import io.dotkv.storage.api.engine.View;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The elements of a large sorted set or list in their order. An entry maps the order to the digest of the name. */
+/**
+ * The elements of a large sorted set, list or stream in their order, or the {@linkplain FieldExpiry expiring fields} of
+ * a hash. An entry maps the order to the digest of the name.
+ */
 final class OrderIndex {
 
     private static final int BOUND_BYTES = 64;

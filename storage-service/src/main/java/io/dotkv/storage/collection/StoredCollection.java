@@ -58,7 +58,7 @@ final class StoredCollection {
     }
 
     boolean isEmpty() {
-        return inline.isEmpty() && (large == null || large.index().size() == 0);
+        return inline.isEmpty() && (large == null || large.isEmpty());
     }
 
     boolean isLarge() {
@@ -73,19 +73,23 @@ final class StoredCollection {
 
     long size() {
         int inlineElements = inlineElements().size();
-        return large == null ? inlineElements : inlineElements + large.index().size() - inBoth.size();
+        return large == null ? inlineElements : inlineElements + large.size() - inBoth.size();
     }
 
     @Nullable
     Element element(Bytes name) {
         Bytes path = ElementLeaves.pathOf(kind, name);
         List<Leaf> leaves = new ArrayList<>(large == null ? List.of() : large.leaves(name));
+        int inRow = leaves.size();
         for (Leaf leaf : inline) {
             if (leaf.path().startsWith(path)) {
                 leaves.add(leaf);
             }
         }
-        return leaves.isEmpty() ? null : ElementLeaves.element(kind, leaves);
+        if (leaves.isEmpty()) {
+            return null;
+        }
+        return leaves.size() == inRow ? FieldExpiry.elementOfRow(kind, leaves) : ElementLeaves.element(kind, leaves);
     }
 
     boolean hasAllBefore(Bytes name) {

@@ -40,6 +40,15 @@ public final class CommandForms {
             hget|hexists|hstrlen @hash $name
             hmget|hdel|hdel @hash $name+
             =hgetdel @hash fields 1,$name|2,$name,$name|1,$name,$name|$item,$name
+            =hexpire @hash $seconds|$seconds|0|x nx|xx|nx,xx|x? fields 1,$name|2,$name,$name|2,$name
+            =hpexpire @hash $millis nx|xx? fields 1,$name|2,$name,$name
+            =hexpireat @hash $at nx|xx|gt|lt? xx|gt|lt? fields 1,$name|3,$name,$name,$name
+            =hpexpireat @hash $atMillis nx|xx|gt|lt? fields 1,$name|3,$name,$name,$name
+            httl|hpttl|hexpiretime|hpexpiretime @hash fields 1,$name|4,$name,$name,$name,$name
+            hpersist @hash fields 1,$name|2,$name,$name
+            =hgetex @hash persist|ex,$seconds|px,$millis|exat,$at|pxat,$atMillis|ex,1,persist? fields 2 $name $name
+            =hsetex @hash nx|xx? fnx|fxx? keepttl|ex,$seconds|pxat,$atMillis? fields 1 $name $text
+            =hsetex @hash fnx|fxx|persist? px,$millis|exat,$at fields 2 $name $text $name $text
             hlen|hkeys|hvals|hgetall @hash
             hincrby @hash $name $integer
             hincrbyfloat @hash $name $float

@@ -43,7 +43,7 @@ record StrictCopy(Bytes key, long version, long expiresMillis, MemoryValue value
             // Also if this run has created it: those who watch the key learn of that.
             return Optional.of(new Transaction.Delete(key));
         }
-        long expires = value.expiresMillis();
+        long expires = value.endMillis();
         long ttlMillis = expires == 0
                 ? 0
                 : expires == expiresMillis
