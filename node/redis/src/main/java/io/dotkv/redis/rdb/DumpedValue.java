@@ -4,6 +4,8 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.StreamRecord;
+import io.dotkv.kernel.collections.StreamRecords;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -58,7 +60,16 @@ public record DumpedValue(Kind kind, List<Element> elements) {
             }
         }
         budget.buffer(out.size());
-        return sealed(out, type.version());
+        return sealed(
+                out,
+                kind == Kind.STREAM && elements.stream().anyMatch(DumpedValue::needsValkey9)
+                        ? RdbType.VALKEY_9
+                        : type.version());
+    }
+
+    private static boolean needsValkey9(Element record) {
+        return StreamRecords.decode(record) instanceof StreamRecord.Entry entry
+                && entry.fields().stream().anyMatch(ListpackWriter::needsValkey9);
     }
 
     private RdbType type() {

@@ -32,9 +32,14 @@ final class ListpackWriter {
         return endItem(items.raw(string).size() - before);
     }
 
-    /** Readers derive the width of a length from these bounds. */
+    /** Whether servers before Valkey 9 would misread a string: they expect its length to take one more byte. */
+    static boolean needsValkey9(Bytes string) {
+        int length = 1 + Integer.BYTES + string.length();
+        return length == (1 << 14) - 1 || length == (1 << 21) - 1;
+    }
+
     private ListpackWriter endItem(int length) {
-        int width = length < 128 ? 1 : length < 16_383 ? 2 : length < 2_097_151 ? 3 : 4;
+        int width = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length), 7);
         for (int left = width - 1; left >= 0; left--) {
             items.code((length >> (7 * left)) | (left == width - 1 ? 0 : 0x80));
         }

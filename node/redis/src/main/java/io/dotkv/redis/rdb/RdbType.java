@@ -30,7 +30,7 @@ enum RdbType {
     private static final int REDIS_5 = 9;
     private static final int REDIS_7_2 = 11;
     private static final int REDIS_7_4 = 12;
-    private static final int VALKEY_9 = 80;
+    static final int VALKEY_9 = 80;
 
     final int code;
     final Kind kind;
